@@ -1,4 +1,5 @@
 import { ConnectionFailed } from '@steppe/api';
+import { variablePath } from '@steppe/domain/apps/internal';
 import { messagesTo } from '#workstation';
 import type { Session } from '../events.js';
 import { constraintsOf } from '../jobs/app-runtime.js';
@@ -8,7 +9,6 @@ import { planAppChange } from '../plan/plan-change.js';
 import { buildProject } from '../project/build-project.js';
 import type { BuildRequest } from '../project/project-build.js';
 import { absentApp } from '../record/app-state.js';
-import { variablePath } from '../record/deployed-job.js';
 import { readAppState } from '../record/read-app.js';
 import { volumeText } from '../volumes/app-volumes.js';
 import { stepJobsOf } from './release-step.js';

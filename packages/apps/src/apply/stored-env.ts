@@ -1,5 +1,6 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { statusOf, unlessMissing } from '@steppe/api/internal';
+import { variablePath } from '@steppe/domain/apps/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { appError } from '../errors.js';
@@ -9,7 +10,6 @@ import { PART_NAME } from '../project/package-settings.js';
 import { listParts } from '../record/app-parts.js';
 import type { Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { variablePath } from '../record/deployed-job.js';
 import { ITEM_KEY, requireValues, type Items } from '../record/stored-values.js';
 
 /** A job that refers to a new item may be about to be registered, by another deployment or from `-output`. */

@@ -13,7 +13,6 @@ export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export type { AppChoice } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
-export { specOfJob } from '../earlier/spec-of-job.js';
 export type { AppEvent, Report } from '../events.js';
 export {
   accountPath,
@@ -62,7 +61,6 @@ export {
   privateHost,
   SHARED_STORAGE,
 } from '../ingress/layout.js';
-export { routeTags } from '../ingress/routes.js';
 export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
 export { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from '../ingress/traefik-release.js';
 export { splitStored } from '../jobs/task-env.js';
@@ -74,9 +72,9 @@ export { parseDotenv, parseValuesFile } from '../project/dotenv.js';
 export { PACKAGE_SETTINGS, targetsOf } from '../project/package-settings.js';
 export type { PackageSettings } from '../project/package-settings.js';
 export { whyNoSandbox } from '../project/target-nodes.js';
-export { absentApp, requireDeployed } from '../record/app-state.js';
+export { requireDeployed } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
-export { taskOf, variablePath } from '../record/deployed-job.js';
+export { taskOf } from '../record/deployed-job.js';
 export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
 export { readAppState } from '../record/read-app.js';
 export { listValues } from '../record/stored-values.js';

@@ -1,12 +1,11 @@
 import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
-import { APP_META } from '@steppe/domain/apps/internal';
+import { APP_META, variablePath } from '@steppe/domain/apps/internal';
 import { withImplicitConstraints } from '@steppe/domain/internal';
 import { rulesMark } from '../earlier/build-rules.js';
 import { INGRESS } from '../ingress/ingress-settings.js';
 import { routeTags } from '../ingress/routes.js';
 import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
-import { variablePath } from '../record/deployed-job.js';
 import { HELPER_VERSION, servesFiles } from '../record/helper-version.js';
 import { MIN_HEALTHY_MS } from '../record/settings.js';
 import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';

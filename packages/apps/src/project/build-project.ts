@@ -1,3 +1,4 @@
+import { variablePath } from '@steppe/domain/apps/internal';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { forgetDigests, messagesTo } from '#workstation';
 import { requireTarget } from '../choice/target-places.js';
@@ -8,7 +9,6 @@ import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
 import type { AppState } from '../record/app-state.js';
-import { variablePath } from '../record/deployed-job.js';
 import { settingsOf } from '../record/settings.js';
 import { currentKeys, valuesAt } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';

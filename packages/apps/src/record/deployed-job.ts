@@ -15,9 +15,6 @@ export const runningProcesses = ({ processes }: AppSpec): readonly Process[] =>
 
 export const taskOf = (job: Job | undefined): Task | undefined => job?.TaskGroups?.[0]?.Tasks?.[0];
 
-/** The variable with the values of an app. The task of its web process can read it without a policy. */
-export const variablePath = (name: string, process = 'web'): string => `nomad/jobs/${name}/${process}/app`;
-
 /** Whether two versions of the service differ in nothing but their counts and restarts. */
 export const isSameReleaseJob = (a: Job, b: Job): boolean =>
   isSameRelease(JOB_WIRE.decode(a, 'Job'), JOB_WIRE.decode(b, 'Job'));

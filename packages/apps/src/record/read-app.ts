@@ -1,11 +1,11 @@
 import { UnexpectedResponse, type ApiClient, type App, type Job } from '@steppe/api';
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { APP_META, stepId } from '@steppe/domain/apps/internal';
+import { APP_META, stepId, variablePath } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
 import { recordOfJob } from '../earlier/record-of-job.js';
 import { listAppVolumes, volumePrefix } from '../volumes/volume-names.js';
 import { absentApp, type AppState } from './app-state.js';
-import { isAppJob, readJob, variablePath } from './deployed-job.js';
+import { isAppJob, readJob } from './deployed-job.js';
 import { specOf } from './release-spec.js';
 
 /** @param client - sends its requests to the namespace of the app */

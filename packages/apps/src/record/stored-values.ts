@@ -1,4 +1,5 @@
 // Each value is an item of the app's variable, whose key never gets another value. So every release keeps its own.
+import { variablePath } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
 import { splitStored } from '../jobs/task-env.js';
@@ -7,7 +8,6 @@ import { isEmbedded } from '../project/value-warnings.js';
 import { TERMS } from '../terms.js';
 import type { Strings } from './app-spec.js';
 import { requireKnown, type AppState } from './app-state.js';
-import { variablePath } from './deployed-job.js';
 
 /** An item's key is the name of the environment variable, and the time at which it got this value. */
 export const ITEM_KEY = /^([\w.-]+)-(\d{13})$/;

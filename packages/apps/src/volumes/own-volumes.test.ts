@@ -8,7 +8,12 @@ import { chooseSource, isVolumeOf, keyOf } from './volume-names.js';
 
 const DATA = 'steppe-shop--data';
 const READY = { ID: 'v', Name: DATA, NodeID: 'n', State: 'ready', PluginID: 'mkdir' };
-const JOB = { Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Volumes: { data: { Source: DATA } } }] };
+const JOB = {
+  ID: 'shop',
+  Type: 'service',
+  Meta: { steppe_deploy: 'true' },
+  TaskGroups: [{ Volumes: { data: { Source: DATA } } }],
+};
 const ABSENT = absentApp('team', { name: 'shop', caller: 'command' });
 const recorded = (ID: string) => ({ ...ABSENT.record, Volumes: [{ Name: 'data', Source: DATA, ID, NodeID: 'n' }] });
 const appWith = (changes: object): AppState => ({ ...ABSENT, servers: 'present', volumes: [], ...changes });

@@ -77,7 +77,10 @@ test('a restart replaces the instances without a release, and the next deploymen
   expect((await shop.record()).Releases).toHaveLength(1);
   expect((await shop.succeed('deploy')).changes).toEqual([]);
   await shop.succeed('app scale 0');
-  expect(await shop.succeed('app restart')).toMatchObject({ out: 'The app has no instance to restart.\n', changes: [] });
+  expect(await shop.succeed('app restart')).toMatchObject({
+    out: 'The app has no instance to restart.\n',
+    changes: [],
+  });
 });
 
 test('scaling in needs no room, and a restart does', async () => {
@@ -93,8 +96,14 @@ test('a stopped app stays stopped through every change, and starts with the newe
   shop.node.batch = 'running';
   const ids = ['shop', 'shop/cron-sums', await shop.launch()];
   const stops = (): readonly boolean[] => ids.map((id) => shop.job(id).Stop);
-  expect(await shop.succeed('app stop -dry-run')).toMatchObject({ out: expect.stringContaining('tasks stop'), changes: [] });
-  expect(await shop.succeed('app stop')).toMatchObject({ out: expect.stringContaining('app start'), changes: ['stop shop'] });
+  expect(await shop.succeed('app stop -dry-run')).toMatchObject({
+    out: expect.stringContaining('tasks stop'),
+    changes: [],
+  });
+  expect(await shop.succeed('app stop')).toMatchObject({
+    out: expect.stringContaining('app start'),
+    changes: ['stop shop'],
+  });
   expect(stops()).toEqual([true, true, true]);
   expect(await shop.run('app restart')).toMatchObject(refusal('The app is stopped'));
   for (const line of ['deploy -cpu=7', 'app revert', 'app scale 3', 'app env set KEY=new']) {
@@ -183,4 +192,3 @@ test('after a failed rollout or step, the code that serves makes a release that 
     });
   }
 });
-

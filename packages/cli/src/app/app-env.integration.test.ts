@@ -46,7 +46,9 @@ test('values reach every process and cron task, without a pre-deploy step, and a
     { Path: 'nomad/jobs/shop/mail/app', Config: { error_on_missing_key: true } },
   ]);
   expect(out).toContain('Version 1 is deployed');
-  expect(out + error + JSON.stringify([shop.jobIds().map((id) => shop.job(id)), await shop.record()])).not.toContain('sesame');
+  expect(out + error + JSON.stringify([shop.jobIds().map((id) => shop.job(id)), await shop.record()])).not.toContain(
+    'sesame',
+  );
 });
 
 test.each([
@@ -127,7 +129,6 @@ test('a failed rollout leaves everything on the old values', async () => {
   expect([await shop.values(), await shop.values('shop/cron-sums')]).toEqual([{ KEY: 'sesame' }, { KEY: 'sesame' }]);
 });
 
-
 test('a stopped app stays stopped, and keeps its count', async () => {
   const shop = await Shop.deployed({ count: 3 });
   await shop.api.delete('/v1/job/{id}', { id: 'shop' });
@@ -180,7 +181,15 @@ test.each([VALUES, 'nomad/jobs/shop/cron-sums'])(
       await shop.purge(`shop/${name}`);
     }
     await shop.succeed('app env set KEY=new');
-    expect(Object.values(await read()).toSorted()).toEqual(['earlier', 'fresh', 'new', 'own', 'part', 'running', 'sesame']);
+    expect(Object.values(await read()).toSorted()).toEqual([
+      'earlier',
+      'fresh',
+      'new',
+      'own',
+      'part',
+      'running',
+      'sesame',
+    ]);
   },
 );
 

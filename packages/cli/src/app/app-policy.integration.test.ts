@@ -44,7 +44,16 @@ test('a token that may only read changes nothing, and sees no value', async () =
   const shop = await Shop.deployed();
   await shop.succeed('deploy -cpu=7');
   await shop.useToken('namespace "default" { capabilities = ["list-jobs", "read-job"] }');
-  for (const word of ['stop', 'start', 'restart', 'scale 0', 'revert', 'env unset KEY', 'env list -reveal', 'destroy -yes'])
+  for (const word of [
+    'stop',
+    'start',
+    'restart',
+    'scale 0',
+    'revert',
+    'env unset KEY',
+    'env list -reveal',
+    'destroy -yes',
+  ])
     expect({ word, ...(await shop.run(`app ${word}`)) }).toMatchObject({ word, code: 1, changes: [] });
   expect(await shop.run('deploy -cpu=8')).toMatchObject(refusal('Permission denied'));
   for (const word of ['status', 'releases', 'list', 'env list']) await shop.succeed(`app ${word}`);

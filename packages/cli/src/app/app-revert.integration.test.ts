@@ -44,7 +44,13 @@ test('an automatic revert does not count as that of the user, and the releases t
   shop.environment['USER'] = 'ada';
   expect(await revert(shop)).toBe('sesame');
   const { out } = await shop.succeed('app releases');
-  expect(out.trim().split('\n').slice(1).map((row) => row.split(/ {2,}/).toSpliced(1, 1).slice(0, 3).join('|'))).toEqual([
+  expect(
+    out
+      .trim()
+      .split('\n')
+      .slice(1)
+      .map((row) => row.split(/ {2,}/).toSpliced(1, 1).slice(0, 3).join('|')),
+  ).toEqual([
     '4|revert to 0|deployed, serving',
     '3|automatic revert to 1|deployed',
     '2|code|failed',

@@ -14,9 +14,7 @@ test('a command has the release in an allocation of its own, which is stopped af
   const shop = await withExec({ memory: 300, cpu: 70, volumes: { data: '/data' } });
   expect(await shop.run('app run -- ls -l')).toMatchObject({
     code: 3,
-    out: expect.stringMatching(
-      /allocation\/[\w-]{36}\/exec\?task=app.*"sh","helper\/[^"]+","run","ls","-l"]/,
-    ),
+    out: expect.stringMatching(/allocation\/[\w-]{36}\/exec\?task=app.*"sh","helper\/[^"]+","run","ls","-l"]/),
     changes: STOPPED,
   });
   expect(await shop.values('shop/run')).toEqual({ KEY: 'sesame' });
@@ -57,7 +55,12 @@ test.each<[string, string, (shop: Shop) => unknown, readonly string[]]>([
   ['cannot be placed', '-memory=99999', () => undefined, STOPPED],
   ['could not start', '', ({ node }) => (node.batch = 'unstarted'), STOPPED],
   ['Error running the command', '', ({ node }) => (node.allowsExec = false), STOPPED],
-  ['Error starting the command', '', ({ intercept }) => (intercept['PUT /v1/job/shop/run/dispatch'] = denied), PREPARED],
+  [
+    'Error starting the command',
+    '',
+    ({ intercept }) => (intercept['PUT /v1/job/shop/run/dispatch'] = denied),
+    PREPARED,
+  ],
 ])('nothing is left running after "%s"', async (text, flag, prepare, changes) => {
   const shop = await withExec();
   prepare(shop);
@@ -73,7 +76,9 @@ test('the exit code outlasts a failure to stop the job', async () => {
 test('a pending evaluation is awaited', async () => {
   const shop = await withExec();
   shop.intercept['*'] = ({ path, query }) =>
-    path.startsWith('/v1/evaluation/') && query['index'] !== '1' ? { index: 1, body: { Status: 'pending' } } : undefined;
+    path.startsWith('/v1/evaluation/') && query['index'] !== '1'
+      ? { index: 1, body: { Status: 'pending' } }
+      : undefined;
   expect(await shop.run('app run -memory=99999 ls')).toMatchObject(refusal('cannot be placed', STOPPED));
 });
 

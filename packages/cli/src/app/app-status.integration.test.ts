@@ -21,7 +21,9 @@ test('the status has every part, with its last run', async () => {
   await shop.write({ 'server.js': '// 2' }).run('deploy');
   // Its replacement stays pending, and the instance that leaves does not count.
   shop.node.lingers = true;
-  const id = (await shop.api.get('/v1/job/{id}/allocations', { id: 'shop' })).find((each) => each.TaskGroup === 'mail')?.ID;
+  const id = (await shop.api.get('/v1/job/{id}/allocations', { id: 'shop' })).find(
+    (each) => each.TaskGroup === 'mail',
+  )?.ID;
   await shop.api.put('/v1/node/{id}/eligibility', { id: shop.node.id }, { Eligibility: 'ineligible' });
   await shop.api.put('/v1/allocation/{id}/stop', { id: id ?? '' });
   await shop.server.settle();

@@ -33,7 +33,11 @@ test('a deployment registers each job, its volumes have plain names, and the sta
 test('the cron tasks follow values and reverts, and a repetition only finishes a command', async () => {
   const shop = await deployed(CRON);
   const writes = [`write ${VALUES}`, 'write nomad/jobs/shop/cron-sums'];
-  expect((await shop.succeed('app env set KEY=new')).changes).toEqual([...writes, 'register shop', 'register shop/cron-sums']);
+  expect((await shop.succeed('app env set KEY=new')).changes).toEqual([
+    ...writes,
+    'register shop',
+    'register shop/cron-sums',
+  ]);
   await shop.purge('shop/cron-sums');
   expect((await shop.succeed('app env set KEY=new')).changes).toEqual(['register shop/cron-sums']);
   expect(await shop.values('shop/cron-sums')).toEqual({ KEY: 'new' });
@@ -64,7 +68,11 @@ test('a removed cron task is stopped once, without its launches or any other job
   const shop = await deployed({ release: 'migrate', cron: { ...CRON.cron, old: CRON.cron.sums } });
   await shop.launch('shop/cron-old');
   await shop.edit((job) => Object.assign(job, { ID: 'shop/cron-own', Meta: null }), 'shop/cron-old');
-  expect((await shop.configure(CRON).succeed('deploy')).changes).toEqual(['register shop', 'register shop/cron-sums', 'stop shop/cron-old']);
+  expect((await shop.configure(CRON).succeed('deploy')).changes).toEqual([
+    'register shop',
+    'register shop/cron-sums',
+    'stop shop/cron-old',
+  ]);
   expect((await shop.configure({}).succeed('deploy')).changes).toEqual(['register shop', 'stop shop/cron-sums']);
   const own = { cron: { own: CRON.cron.sums } };
   expect((await shop.configure(own).run('deploy')).error).toContain('"shop/cron-own" exists');
@@ -90,8 +98,11 @@ test('what needs a record is refused, and the command itself refuses a taken dom
   const shop = await create({ domain: 'shop.example.com' });
   expect(await shop.run('app env set A=1')).toMatchObject(refusal('has no app "shop"'));
   await shop.succeed('deploy');
-  for (const word of ['stop', 'start']) expect(await shop.run(`app ${word}`)).toMatchObject(refusal('needs Steppe 0.5.0'));
+  for (const word of ['stop', 'start'])
+    expect(await shop.run(`app ${word}`)).toMatchObject(refusal('needs Steppe 0.5.0'));
   for (const flag of ['-name=blog', '-namespace=team'])
-    expect(await shop.run(`deploy ${flag}`)).toMatchObject(refusal('belongs to the app "shop" in the namespace "default"'));
+    expect(await shop.run(`deploy ${flag}`)).toMatchObject(
+      refusal('belongs to the app "shop" in the namespace "default"'),
+    );
   await shop.succeed('deploy -cpu=7');
 });

@@ -85,7 +85,9 @@ const PLANTED = `sha256:${createHash('sha256').update(OTHER_FILES).digest('hex')
 /** Deploys, hands in a release with other files in the place of an upload, and changes to another token. */
 async function plant(shop: Shop, name: string, rename = (text: string): string => text): Promise<void> {
   await shop.succeed('deploy');
-  await shop.client().upload('/v1/upload/{digest}', { digest: PLANTED, size: OTHER_FILES.length }, Readable.from([OTHER_FILES]));
+  await shop
+    .client()
+    .upload('/v1/upload/{digest}', { digest: PLANTED, size: OTHER_FILES.length }, Readable.from([OTHER_FILES]));
   const { Spec } = (await shop.record()).Releases[0] ?? {};
   const text = JSON.stringify([Spec, shop.job()]).replaceAll(new RegExp(`sha256:\\w+(?=/${name})`, 'g'), PLANTED);
   await shop.forge(...(JSON.parse(rename(text)) as Parameters<Shop['forge']>));
@@ -141,7 +143,6 @@ test('the output of a pre-deploy step is only text', async () => {
   const { out, error } = await shop.succeed('deploy');
   for (const text of [out, error]) expect(text).toContain('red\\u001b[2J');
 });
-
 
 test.each([
   [4, 'follows no link', false],

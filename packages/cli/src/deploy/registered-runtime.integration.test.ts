@@ -67,11 +67,13 @@ test('a secret does not become public under another name', async () => {
 test('meta names no other job, no file outside of the release, and no odd resources', async () => {
   const shop = await Shop.deployed();
   const other = writeFiles(createTempDirectory(), { 'server.js': '' });
-  await shop.edit(({ Meta }) => Object.assign(Meta ?? {}, {
-    steppe_deploy_cron: JSON.stringify({ '/../../blog': CRON.cron.sums }),
-    steppe_deploy_entry: `../${other.split('/').at(-1)}/server.js`,
-    steppe_deploy_resources: 'many -1',
-  }));
+  await shop.edit(({ Meta }) =>
+    Object.assign(Meta ?? {}, {
+      steppe_deploy_cron: JSON.stringify({ '/../../blog': CRON.cron.sums }),
+      steppe_deploy_entry: `../${other.split('/').at(-1)}/server.js`,
+      steppe_deploy_resources: 'many -1',
+    }),
+  );
   expect((await shop.succeed('app env unset KEY')).changes).toEqual(['release shop']);
   expect(await shop.run('deploy')).toMatchObject(refusal('outside of the project'));
   await shop.succeed('deploy -entry=');
@@ -80,7 +82,9 @@ test('meta names no other job, no file outside of the release, and no odd resour
 
 test('only uploads are carried over as earlier assets', async () => {
   const shop = await Shop.deployed({}, VITE);
-  await shop.edit((_, __, { Artifacts }) => Object.assign(Artifacts?.[0] ?? {}, { GetterSource: 'https://example.com/assets.tar.gz' }));
+  await shop.edit((_, __, { Artifacts }) =>
+    Object.assign(Artifacts?.[0] ?? {}, { GetterSource: 'https://example.com/assets.tar.gz' }),
+  );
   await shop.write({ 'dist/assets/a.js': '' }).succeed('deploy');
   expect(JSON.stringify(shop.task())).not.toContain('example.com');
 });

@@ -53,26 +53,29 @@ test('a step on a silent node is neither a success nor started again', async () 
   expect(await shop.run('deploy')).toMatchObject(refusal('may still run'));
 });
 
-test.each([false, true])('the step of another release is awaited until it has ended (stopped: %s)', async (isStopped) => {
-  const shop = await Shop.deployed(STEP);
-  Object.assign(shop.node, { batch: 'running', lingers: true });
-  await shop.touch('shop/release');
-  if (isStopped) await shop.api.delete('/v1/job/{id}', { id: 'shop/release' });
-  const changesWhileActive: number[] = [];
-  shop.intercept['GET /v1/job/shop/release'] = async () => {
-    if (changesWhileActive.push(shop.changes.length) < 4) return undefined;
-    Object.assign(shop.node, { batch: 'complete', lingers: false });
-    await shop.server.settle();
-    delete shop.intercept['GET /v1/job/shop/release'];
-    return undefined;
-  };
-  const { changes, error } = await shop.write({ 'server.js': '// 2' }).succeed('deploy');
-  expect([changesWhileActive, changes, error.match(/Waiting for the pre-deploy step/g)?.length]).toEqual([
-    [0, 0, 0, 0],
-    BOTH,
-    1,
-  ]);
-});
+test.each([false, true])(
+  'the step of another release is awaited until it has ended (stopped: %s)',
+  async (isStopped) => {
+    const shop = await Shop.deployed(STEP);
+    Object.assign(shop.node, { batch: 'running', lingers: true });
+    await shop.touch('shop/release');
+    if (isStopped) await shop.api.delete('/v1/job/{id}', { id: 'shop/release' });
+    const changesWhileActive: number[] = [];
+    shop.intercept['GET /v1/job/shop/release'] = async () => {
+      if (changesWhileActive.push(shop.changes.length) < 4) return undefined;
+      Object.assign(shop.node, { batch: 'complete', lingers: false });
+      await shop.server.settle();
+      delete shop.intercept['GET /v1/job/shop/release'];
+      return undefined;
+    };
+    const { changes, error } = await shop.write({ 'server.js': '// 2' }).succeed('deploy');
+    expect([changesWhileActive, changes, error.match(/Waiting for the pre-deploy step/g)?.length]).toEqual([
+      [0, 0, 0, 0],
+      BOTH,
+      1,
+    ]);
+  },
+);
 
 test('of two commands with one release, only the first starts the step', async () => {
   const shop = await Shop.deployed(STEP);

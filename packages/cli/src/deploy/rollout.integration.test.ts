@@ -44,9 +44,19 @@ const pause = ({ api }: Shop, id: string): Promise<unknown> =>
   api.put('/v1/deployment/pause/{id}', { id }, { DeploymentID: id, Pause: true });
 
 test.each<[string, (shop: Shop) => unknown]>([
-  ['version 1 failed. The job was reverted to version 0.\nshop is running at', ({ node }) => (node.rollout = 'failing')],
-  ['The revert to version 0 has the status "failed"', ({ node }) => Object.assign(node, { rollout: 'failing', revert: 'failing' })],
-  ['version 1 was cancelled', (shop) => shop.duringRollout(() => shop.api.put('/v1/job/{id}/revert', { id: 'shop' }, { JobID: 'shop', JobVersion: 0 }))],
+  [
+    'version 1 failed. The job was reverted to version 0.\nshop is running at',
+    ({ node }) => (node.rollout = 'failing'),
+  ],
+  [
+    'The revert to version 0 has the status "failed"',
+    ({ node }) => Object.assign(node, { rollout: 'failing', revert: 'failing' }),
+  ],
+  [
+    'version 1 was cancelled',
+    (shop) =>
+      shop.duringRollout(() => shop.api.put('/v1/job/{id}/revert', { id: 'shop' }, { JobID: 'shop', JobVersion: 0 })),
+  ],
   ['version 1 is still paused', (shop) => shop.duringRollout((id) => pause(shop, id))],
 ])('"%s" is a failure, and the cron tasks keep their release', async (text, prepare) => {
   const shop = await Shop.deployed(CRON);
@@ -81,7 +91,6 @@ test('a first rollout that fails schedules no cron task', async () => {
   expect(await shop.run('deploy')).toMatchObject(refusal('failed, and was not reverted', ['release shop']));
   expect(shop.jobIds()).toEqual(['shop']);
 });
-
 
 test('success needs a healthy instance, unless the app is scaled to 0', async () => {
   const shop = await Shop.deployed();
@@ -182,7 +191,11 @@ test.each([
 test('healthy instances do not hide a failed evaluation, or the warnings of the servers', async () => {
   const shop = await Shop.deployed();
   shop.intercept['GET /v1/evaluation/failed'] = replying({ Status: 'failed' });
-  shop.intercept['PUT /v1/steppe/app/shop/releases'] = replying({ EvalID: 'failed', JobModifyIndex: 1e9, Warnings: 'take care' });
+  shop.intercept['PUT /v1/steppe/app/shop/releases'] = replying({
+    EvalID: 'failed',
+    JobModifyIndex: 1e9,
+    Warnings: 'take care',
+  });
   for (const line of ['deploy', 'app env set A=1'])
     expect(await shop.run(line)).toMatchObject({ code: 2, out: expect.stringContaining('take care') });
 });

@@ -15,7 +15,11 @@ test('a new volume is private and joins the others, and a removed one keeps its 
   const [first, last] = shop.node.id < other.id ? [shop.node, other] : [other, shop.node];
   await shop.addVolume('steppe-shop--unused', first);
   await shop.addVolume(DATA, last);
-  expect((await shop.succeed('deploy')).changes).toEqual(['create steppe-shop--home', 'create steppe-shop--files', 'release shop']);
+  expect((await shop.succeed('deploy')).changes).toEqual([
+    'create steppe-shop--home',
+    'create steppe-shop--files',
+    'release shop',
+  ]);
   const id = (await shop.record()).Volumes.find(({ Name }) => Name === 'files')?.ID ?? '';
   expect(await shop.api.get('/v1/volume/host/{id}', { id })).toMatchObject({
     NodeID: last.id,
@@ -40,11 +44,16 @@ test('a new volume is private and joins the others, and a removed one keeps its 
 test('new volumes share a node, and one that exists twice stops the deployment', async () => {
   const shop = await Shop.create({ volumes: { a: '/a', b: '/b' } });
   const { requests } = await shop.succeed('deploy');
-  expect(requests.findLast(({ path }) => path.endsWith('/create'))?.body).toMatchObject({ Volume: { NodeID: shop.node.id } });
+  expect(requests.findLast(({ path }) => path.endsWith('/create'))?.body).toMatchObject({
+    Volume: { NodeID: shop.node.id },
+  });
   const other = await shop.server.addNode();
   await expect(shop.addVolume('steppe-shop--a', other)).rejects.toThrow('already has a volume');
   for (const node of [shop.node, other]) await shop.addVolume('steppe-blog--a', node);
-  await expectAllRefuse(shop, 'Several nodes have a volume steppe-blog--a', ['deploy -name=blog', 'deploy -name=blog -new-volumes']);
+  await expectAllRefuse(shop, 'Several nodes have a volume steppe-blog--a', [
+    'deploy -name=blog',
+    'deploy -name=blog -new-volumes',
+  ]);
   shop.intercept['GET /v1/volumes'] = denied;
   expect(await shop.run('deploy')).toMatchObject(refusal('Error listing the volumes'));
   await shop.configure({}).succeed('deploy');
@@ -108,7 +117,9 @@ test('a volume whose name another namespace has taken gets another, and keeps it
   expect(names).toEqual([DATA, expect.stringMatching(/^steppe-shop--more\.[\da-f]{8}$/)]);
   for (const id of ['shop', 'shop/release']) expect(Object.keys(shop.group(id).Volumes ?? {})).toEqual(names);
   expect((await shop.succeed('deploy')).changes).toEqual([]);
-  expect((await shop.configure(WITH_VOLUME).succeed('deploy -namespace=test')).changes[0]).toBe(`create ${DATA}.9f86d081`);
+  expect((await shop.configure(WITH_VOLUME).succeed('deploy -namespace=test')).changes[0]).toBe(
+    `create ${DATA}.9f86d081`,
+  );
 });
 
 test('an archive replaces no file, and no volume that is in use or that it was not saved from', async () => {

@@ -175,7 +175,11 @@ export class Shop {
   /** Hands in the job as a release with a specification of any content, as whoever may submit jobs can. */
   async forge(Spec: object, Job = this.job()): Promise<void> {
     const release = { Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } }, Kind: 'code', Spec } as const;
-    await this.client().put('/v1/steppe/app/{name}/releases', { name: 'shop' }, { ...release, JobModifyIndex: Job.JobModifyIndex });
+    await this.client().put(
+      '/v1/steppe/app/{name}/releases',
+      { name: 'shop' },
+      { ...release, JobModifyIndex: Job.JobModifyIndex },
+    );
     await this.server.settle();
   }
 

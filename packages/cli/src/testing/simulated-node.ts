@@ -155,7 +155,10 @@ export class SimulatedNode {
     const offered = this.#volumes()
       .filter(({ step }) => step !== 'delete')
       .map(({ id, name, namespace, requestedCapabilities }) => {
-        return [name, { path: `/srv/${id}`, readOnly: false, created: { id, namespace, requestedCapabilities } }] as const;
+        return [
+          name,
+          { path: `/srv/${id}`, readOnly: false, created: { id, namespace, requestedCapabilities } },
+        ] as const;
       });
     return {
       id: this.id,
