@@ -27,8 +27,8 @@ test('the credential of an app has exactly these rights, which suffice for its c
       'node { policy = "read" }',
     ].join(' '),
   );
-  const id = (await shop.api.get('/v1/acl/tokens', {})).find(({ Name }) => Name === 'deploy shop')?.AccessorID ?? '';
-  const token = await shop.api.get('/v1/acl/token/{id}', { id });
+  const accessor = (await shop.api.get('/v1/acl/tokens', {})).find(({ Name }) => Name === 'deploy shop')?.AccessorID ?? '';
+  const token = await shop.api.get('/v1/acl/token/{accessor}', { accessor });
   expect(token).toMatchObject({ Type: 'client', Policies: ['deploy-team-shop-4'] });
 
   shop.environment['NOMAD_TOKEN'] = token.SecretID;
@@ -57,7 +57,7 @@ test('a token that may only read changes nothing, and sees no value', async () =
     expect({ word, ...(await shop.run(`app ${word}`)) }).toMatchObject({ word, code: 1, changes: [] });
   expect(await shop.run('deploy -cpu=8')).toMatchObject(refusal('Permission denied'));
   for (const word of ['status', 'releases', 'list', 'env list']) await shop.succeed(`app ${word}`);
-  const release = { Job: shop.job(), Kind: 'code', JobModifyIndex: 0 } as const;
+  const release = { Job: shop.job(), Kind: 'code', CronJobs: [], JobModifyIndex: 0 } as const;
   const client = shop.client();
   for (const write of [
     () => client.put('/v1/steppe/app/{name}', { name: 'blog' }, {}),

@@ -1,10 +1,13 @@
 // Servers of 0.4.0 keep no records of apps. They lack the routes for those, and their leader leaves the cron jobs to the commands.
-import { expect, test } from '@jest/globals';
+import { afterAll, expect, jest, test } from '@jest/globals';
+import { AppKeeper } from '@steppe/region/internal';
 import { ALL_PARTS, CRON, refusal, Shop, VALUES } from '../testing/shop.js';
+
+const keeper = jest.spyOn(AppKeeper.prototype, 'start').mockResolvedValue();
+afterAll(() => keeper.mockRestore());
 
 async function create(settings: object): Promise<Shop> {
   const shop = await Shop.create(settings);
-  await shop.server.keeper.stop();
   shop.intercept['*'] = ({ path }) => (path.startsWith('/v1/steppe/') ? { status: 404, body: 'Invalid' } : undefined);
   return shop;
 }

@@ -73,7 +73,7 @@ test('tags and a port count only if the job has them, and a deployment names tho
   await shop.forge({ ...spec, settings: { ...spec.settings, tags: ['a', 'hidden'], port: 80 } });
   shop.environment['NOMAD_TOKEN'] = shop.server.token;
   expect((await shop.succeed('deploy')).error).toContain('keeps the tag "a", the value NODE_OPTIONS, which');
-  expect(shop.group()).toMatchObject({ Services: [{ Tags: ['a'] }], Networks: [{ ReservedPorts: null }] });
+  expect(shop.group()).toMatchObject({ Services: [{ Tags: ['a'] }], Networks: [{ DynamicPorts: [{}] }] });
   // Every token trusts what a management token has deployed.
   await shop.useToken();
   expect((await shop.succeed('deploy')).error).not.toContain('keeps');

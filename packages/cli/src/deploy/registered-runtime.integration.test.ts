@@ -17,6 +17,7 @@ test.each([
   await shop.edit((job, group, task) => {
     // The node lacks most of these volumes.
     job.Stop = true;
+    Object.assign(group.Update ?? {}, { Canary: 0, AutoPromote: false });
     Object.assign(group, { Volumes: { [label]: { ...group.Volumes?.[DATA], Name: label, ...changes } } });
     Object.assign(task.VolumeMounts?.[0] ?? {}, { Volume: label });
   });

@@ -1,4 +1,6 @@
 import { expect, test } from '@jest/globals';
+import { writeFiles } from '@steppe/testing';
+import { gzipSync } from 'node:zlib';
 import { denied, refusal, Shop } from '../testing/shop.js';
 
 const DATA = 'steppe-shop--data';
@@ -136,5 +138,6 @@ test('an archive replaces no file, and no volume that is in use or that it was n
   await expectAllRefuse(shop, 'still uses the volume', ['app volume restore data server.js']);
   shop.node.lingers = false;
   await shop.server.settle();
-  await expectAllRefuse(shop, 'add -foreign', ['app volume restore -replace data server.js']);
+  writeFiles(shop.directory, { 'other.tar.gz': gzipSync(Buffer.alloc(1_024)) });
+  await expectAllRefuse(shop, 'add -foreign', ['app volume restore -replace data other.tar.gz']);
 });

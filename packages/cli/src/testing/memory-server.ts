@@ -5,7 +5,6 @@ import { ApiClient } from '@steppe/api';
 import { devAgentConfig } from '@steppe/config';
 import { gossipModule } from '@steppe/gossip/di';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { AppKeeper } from '@steppe/region/internal';
 import { rpcServerModule } from '@steppe/rpc/di';
 import { SystemClock, type Timer } from '@steppe/runtime';
 import { Clock } from '@steppe/runtime/di';
@@ -40,8 +39,6 @@ class HastyClock extends SystemClock {
 
 export class MemoryServer {
   readonly agent: Agent;
-  /** The duty of the leader that makes cron tasks follow their app. */
-  keeper!: AppKeeper;
   readonly #services: NodeServices;
   #nodes: readonly SimulatedNode[] = [];
   #reporting: Promise<unknown> = Promise.resolve();
@@ -66,7 +63,6 @@ export class MemoryServer {
           reports: context.get(AllocReports),
           volumes: context.get(NodeVolumes),
         };
-        this.keeper = context.get(AppKeeper);
         return { routes: [] };
       });
     });

@@ -77,7 +77,11 @@ export class Shop {
     const server = await (shared ??= new MemoryServer().start());
     await server.reset();
     const shop = new Shop(server, await server.addNode());
-    const front = await MockServer.start((request, response) => void shop.#serve(request, response));
+    const front = await MockServer.start((request, response) => void shop.#serve(request, response).catch((error: unknown) => {
+      // The command must not wait for an interceptor that has failed.
+      response.destroy();
+      throw error;
+    }));
     shop.address = front.url;
     // A command that runs in a task prints the URL that has started it, and exits with 3.
     const verifyClient = (): boolean => shop.node.allowsExec;
@@ -174,12 +178,8 @@ export class Shop {
 
   /** Hands in the job as a release with a specification of any content, as whoever may submit jobs can. */
   async forge(Spec: object, Job = this.job()): Promise<void> {
-    const release = { Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } }, Kind: 'code', Spec } as const;
-    await this.client().put(
-      '/v1/steppe/app/{name}/releases',
-      { name: 'shop' },
-      { ...release, JobModifyIndex: Job.JobModifyIndex },
-    );
+    const release = { Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } }, Kind: 'code', CronJobs: [], Spec } as const;
+    await this.client().put('/v1/steppe/app/{name}/releases', { name: 'shop' }, { ...release, JobModifyIndex: Job.JobModifyIndex });
     await this.server.settle();
   }
 
@@ -202,7 +202,8 @@ export class Shop {
 
   /** Creates a volume behind the back of the app. @returns its ID */
   async addVolume(Name: string, { id: NodeID } = this.node, Namespace = 'default'): Promise<string> {
-    const Volume = { Name, NodeID, Namespace };
+    const capability = { AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
+    const Volume = { Name, NodeID, Namespace, RequestedCapabilities: [capability] };
     return (await this.api.put('/v1/volume/host/create', { namespace: Namespace }, { Volume })).Volume.ID;
   }
 
@@ -229,7 +230,7 @@ export class Shop {
   job(id = 'shop', namespace = 'default'): Mutable<Job> {
     const job = readJob(this.server.state.snapshot(), { namespace, id });
     if (job === undefined) throw new Error(`no job ${id}`);
-    return JSON.parse(JSON.stringify(JOB_WIRE.encode(job))) as Mutable<Job>;
+    return JSON.parse(JSON.stringify(JOB_WIRE.encode(job), asNumbers)) as Mutable<Job>;
   }
 
   group(id = 'shop', at = 0): Group {
@@ -272,6 +273,8 @@ export class Shop {
     this.server.agent.requestHandler(request, response);
   }
 }
+
+const asNumbers = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? Number(value) : value);
 
 function send(response: ServerResponse, { status = 200, index = 7, headers, body = {} }: ScriptedReply): void {
   response.writeHead(status, { 'X-Nomad-Index': `${index}`, ...headers });

@@ -7,8 +7,9 @@ import {
   type NodeRegistration,
   type StoredVolume,
 } from '@steppe/domain';
+import { parseRollback } from '@steppe/domain/internal';
 import { jobOfAllocation, type AllocReports, type NodeRegistry, type NodeVolumes } from '@steppe/region';
-import { ALLOCATIONS, HOST_VOLUMES, NODES, type StateStore } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, NODES, type StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 
@@ -111,8 +112,7 @@ export class SimulatedNode {
     const { id, desiredStatus, clientStatus, deploymentId, deploymentStatus, taskGroup } = allocation;
     if (desiredStatus !== 'run' || job === undefined) return this.lingers ? undefined : this.#reportOf(id, 'killed');
     if (job.type === 'batch') return clientStatus === this.batch ? undefined : this.#reportOf(id, this.batch);
-    // Only the version of an automatic revert is stable before its rollout.
-    const course = this.courses.get(deploymentId) ?? (job.stable ? this.revert : this.rollout);
+    const course = this.courses.get(deploymentId) ?? (this.#isAutomaticRevert(job) ? this.revert : this.rollout);
     this.courses.set(deploymentId, course);
     const isJudged = deploymentId !== '' && deploymentStatus?.healthy === undefined && course !== 'starting';
     if (!isJudged && clientStatus === 'running') return undefined;
@@ -128,6 +128,13 @@ export class SimulatedNode {
       health: course === 'starting' ? ('pending' as const) : ('passing' as const),
     }));
     return { ...this.#reportOf(id, 'running'), ...health, services };
+  }
+
+  #isAutomaticRevert({ id, version }: Job): boolean {
+    return this.#services.state
+      .snapshot()
+      .rows(DEPLOYMENTS)
+      .some((each) => each.jobId === id && each.jobVersion === version - 1 && parseRollback(each.statusDescription));
   }
 
   #reportOf(id: string, fate: Fate): AllocReport {

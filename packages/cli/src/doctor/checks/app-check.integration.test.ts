@@ -10,9 +10,9 @@ const NAMED = [
   { severity: 'critical', subject: 'app shop in default', remedy: expect.stringContaining('Deploy the app again') },
 ];
 
-async function judge({ agent }: Shop): Promise<readonly Outcome[]> {
+async function judge({ address, server: { token } }: Shop): Promise<readonly Outcome[]> {
   const apps = await new RegionReader(
-    createClient({ address: agent.address, retries: 0 }, {}),
+    createClient({ address, token, retries: 0 }, {}),
     new Deadline(600_000),
   ).apps();
   const facts = { region: { apps } } as Facts;
@@ -23,7 +23,7 @@ async function judge({ agent }: Shop): Promise<readonly Outcome[]> {
 async function deployedByOldRelease(settings: object, ...assets: readonly string[]): Promise<Shop> {
   const shop = await Shop.create(settings, VITE);
   for (const text of assets) await shop.write({ 'dist/index.html': '', 'dist/assets/a.js': text }).succeed('deploy');
-  delete shop.region.job().Meta?.['steppe_deploy_helper'];
+  await shop.edit(({ Meta }) => delete Meta?.['steppe_deploy_helper']);
   return shop;
 }
 
@@ -45,13 +45,13 @@ test('an app whose helper answers no requests is not named', async () => {
 
 test('a job file has its own remedy, a stopped app none, and what cannot be read is a gap', async () => {
   const shop = await deployedByOldRelease({ entry: 'dist' }, 'a');
-  delete shop.region.job().Meta?.['steppe_deploy'];
+  await shop.edit(({ Meta }) => delete Meta?.['steppe_deploy']);
   expect(await judge(shop)).toMatchObject([{ remedy: expect.stringContaining('-output') }]);
   expect((await shop.succeed('deploy -output')).out).toContain('steppe_deploy_helper');
-  shop.script['GET /v1/job/shop'] = denied;
+  shop.intercept['GET /v1/job/shop'] = denied;
   expect(await judge(shop)).toEqual([{ subject: 'app shop in default', reason: expect.stringContaining('token') }]);
-  shop.region.job().Stop = true;
+  await shop.api.delete('/v1/job/{id}', { id: 'shop' });
   expect(await judge(shop)).toEqual([]);
-  shop.script['GET /v1/jobs'] = denied;
+  shop.intercept['GET /v1/jobs'] = denied;
   expect(await judge(shop)).toEqual([{ subject: '', reason: expect.stringContaining('token') }]);
 });
