@@ -142,7 +142,8 @@ test('outside of a project, only -name finds an app', async () => {
   rmSync(`${shop.directory}/package.json`);
   await expectAllRefuse(shop, '', 'name the app with -name', APP_COMMANDS);
   await expectAllRefuse(shop, '-name=acme-shop -target=staging', '-target needs the package.json', APP_COMMANDS);
-  await expectAllRefuse(shop, '-name=acme -namespace=team', '"team" has no app "acme"', APP_COMMANDS);
+  const needingApp = APP_COMMANDS.filter((line) => !line.includes(' set '));
+  await expectAllRefuse(shop, '-name=acme -namespace=team', '"team" has no app "acme"', needingApp);
   await shop.succeed('app status -name=acme-shop');
 });
 

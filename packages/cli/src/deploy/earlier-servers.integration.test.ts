@@ -1,10 +1,9 @@
 // Servers of 0.4.0 keep no records of apps. They lack the routes for those, and their leader leaves the cron jobs to the commands.
-import { afterAll, expect, jest, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { AppKeeper } from '@steppe/region/internal';
 import { ALL_PARTS, CRON, refusal, Shop, VALUES } from '../testing/shop.js';
 
-const keeper = jest.spyOn(AppKeeper.prototype, 'start').mockResolvedValue();
-afterAll(() => keeper.mockRestore());
+jest.spyOn(AppKeeper.prototype, 'start').mockResolvedValue();
 
 async function create(settings: object): Promise<Shop> {
   const shop = await Shop.create(settings);

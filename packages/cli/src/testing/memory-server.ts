@@ -29,10 +29,13 @@ const NAMESPACES = ['team', 'test', 'live'];
 /** These outlast a test. Uploads are named by their contents, and sending them again would only cost time. */
 const LASTING_TABLES = /upload|key|identity|bootstrap|autopilot|pool/;
 
-/** Cuts short the waits in which the server gathers reports and changes. Its time limits are longer, and stay. */
+/** The times in which the server gathers the reports of nodes, and the changes of deployments. */
+const GATHERING_MS = new Set([50, 250, 1_000]);
+
 class HastyClock extends SystemClock {
   override setTimer(ms: number, callback: () => void): Timer {
-    const timer = setTimeout(callback, ms <= 1_000 ? ms / 200 : Math.min(ms, HOUR_MS));
+    // It does not call the method of its base class, which `skipPauses` replaces for the commands.
+    const timer = setTimeout(callback, GATHERING_MS.has(ms) ? ms / 250 : Math.min(ms, HOUR_MS));
     return { cancel: () => clearTimeout(timer) };
   }
 }

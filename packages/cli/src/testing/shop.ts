@@ -1,11 +1,11 @@
 // The fixture for the commands of apps: a project, and a real server whose requests a test can watch and intercept.
-import { afterAll, expect, jest } from '@jest/globals';
+import { expect, jest } from '@jest/globals';
 import { ApiClient, type App, type Job } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
 import { readJob } from '@steppe/region';
 import { SystemClock } from '@steppe/runtime';
 import { JOBS } from '@steppe/state';
-import { createTempDirectory, MockServer, writeFiles } from '@steppe/testing';
+import { createTempDirectory, deferCleanup, MockServer, writeFiles } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { WebSocketServer } from 'ws';
 import { describeWrite, watchRequest } from './app-writes.js';
@@ -56,7 +56,16 @@ interface Result extends CliResult {
 
 /** The tests of a file share it. */
 let shared: Promise<MemoryServer> | undefined;
-afterAll(async () => (await shared)?.agent.stop());
+
+function startServer(): Promise<MemoryServer> {
+  const server = new MemoryServer();
+  // A hook would serve only one file, because the files of a tier share this module.
+  deferCleanup(() => {
+    shared = undefined;
+    void server.agent.stop();
+  });
+  return server.start();
+}
 
 /** A project named `shop`, and an empty region with one node. A new one takes the region from the last. */
 export class Shop {
@@ -74,7 +83,7 @@ export class Shop {
   #requests: SeenRequest[] = [];
 
   static async create(settings: unknown = {}, manifest: object = {}): Promise<Shop> {
-    const server = await (shared ??= new MemoryServer().start());
+    const server = await (shared ??= startServer());
     await server.reset();
     const shop = new Shop(server, await server.addNode());
     const front = await MockServer.start((request, response) => void shop.#serve(request, response).catch((error: unknown) => {
