@@ -27,7 +27,8 @@ test('the credential of an app has exactly these rights, which suffice for its c
       'node { policy = "read" }',
     ].join(' '),
   );
-  const accessor = (await shop.api.get('/v1/acl/tokens', {})).find(({ Name }) => Name === 'deploy shop')?.AccessorID ?? '';
+  const accessor =
+    (await shop.api.get('/v1/acl/tokens', {})).find(({ Name }) => Name === 'deploy shop')?.AccessorID ?? '';
   const token = await shop.api.get('/v1/acl/token/{accessor}', { accessor });
   expect(token).toMatchObject({ Type: 'client', Policies: ['deploy-team-shop-4'] });
 

@@ -179,36 +179,45 @@ describe('nodes', () => {
     expect(shop.task()).toMatchObject({ Config: { isolation: 'process' }, Env: { HOST: '::' } });
   });
 
-test.each<[string, (shop: Shop) => Promise<unknown>]>([
-  ['no node that is ready', ({ node }) => node.setStatus('down')],
-  ['no node that is ready', ({ api, node: { id } }) => api.put('/v1/node/{id}/eligibility', { id }, { Eligibility: 'ineligible' })],
-  ['No node allows the isolation', ({ node }) => node.register({ 'driver.node.isolation': 'sandbox' })],
-])('an unfit node does not count (%#)', async (text, spoil) => {
-  const shop = await Shop.create();
-  await spoil(shop);
-  expect(await shop.run('deploy -isolation=process')).toMatchObject(refusal(text));
-});
+  test.each<[string, (shop: Shop) => Promise<unknown>]>([
+    ['no node that is ready', ({ node }) => node.setStatus('down')],
+    [
+      'no node that is ready',
+      ({ api, node: { id } }) => api.put('/v1/node/{id}/eligibility', { id }, { Eligibility: 'ineligible' }),
+    ],
+    ['No node allows the isolation', ({ node }) => node.register({ 'driver.node.isolation': 'sandbox' })],
+  ])('an unfit node does not count (%#)', async (text, spoil) => {
+    const shop = await Shop.create();
+    await spoil(shop);
+    expect(await shop.run('deploy -isolation=process')).toMatchObject(refusal(text));
+  });
 });
 
 describe('the setting run', () => {
   const runs = (shop: Shop): readonly unknown[] =>
-    shop.jobIds().flatMap((id) => shop.job(id).TaskGroups ?? []).map(({ Tasks }) => Tasks?.[0]?.Config?.['run']);
+    shop
+      .jobIds()
+      .flatMap((id) => shop.job(id).TaskGroups ?? [])
+      .map(({ Tasks }) => Tasks?.[0]?.Config?.['run']);
 
   test('all tasks of a new app are programs', async () => {
     expect(runs(await Shop.deployed(ALL_PARTS))).toEqual(['program', 'program', 'program', 'program']);
   });
 
-test.each([false, true])('it needs all nodes, and an existing app does not get it later (hidden: %s)', async (isHidden) => {
-  const shop = await Shop.create(CRON);
-  const other = await shop.server.addNode();
-  if (isHidden) shop.intercept['GET /v1/nodes'] = denied;
-  else await other.register({ 'driver.node.run': undefined });
-  await shop.succeed('deploy');
-  delete shop.intercept['GET /v1/nodes'];
-  await other.register({ 'driver.node.run': 'program,function' });
-  await shop.succeed('deploy');
-  expect(runs(shop)).toEqual([undefined, undefined]);
-});
+  test.each([false, true])(
+    'it needs all nodes, and an existing app does not get it later (hidden: %s)',
+    async (isHidden) => {
+      const shop = await Shop.create(CRON);
+      const other = await shop.server.addNode();
+      if (isHidden) shop.intercept['GET /v1/nodes'] = denied;
+      else await other.register({ 'driver.node.run': undefined });
+      await shop.succeed('deploy');
+      delete shop.intercept['GET /v1/nodes'];
+      await other.register({ 'driver.node.run': 'program,function' });
+      await shop.succeed('deploy');
+      expect(runs(shop)).toEqual([undefined, undefined]);
+    },
+  );
 
   test.each([
     ['', {}, undefined],

@@ -86,11 +86,14 @@ export class Shop {
     const server = await (shared ??= startServer());
     await server.reset();
     const shop = new Shop(server, await server.addNode());
-    const front = await MockServer.start((request, response) => void shop.#serve(request, response).catch((error: unknown) => {
-      // The command must not wait for an interceptor that has failed.
-      response.destroy();
-      throw error;
-    }));
+    const front = await MockServer.start(
+      (request, response) =>
+        void shop.#serve(request, response).catch((error: unknown) => {
+          // The command must not wait for an interceptor that has failed.
+          response.destroy();
+          throw error;
+        }),
+    );
     shop.address = front.url;
     // A command that runs in a task prints the URL that has started it, and exits with 3.
     const verifyClient = (): boolean => shop.node.allowsExec;
@@ -187,8 +190,17 @@ export class Shop {
 
   /** Hands in the job as a release with a specification of any content, as whoever may submit jobs can. */
   async forge(Spec: object, Job = this.job()): Promise<void> {
-    const release = { Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } }, Kind: 'code', CronJobs: [], Spec } as const;
-    await this.client().put('/v1/steppe/app/{name}/releases', { name: 'shop' }, { ...release, JobModifyIndex: Job.JobModifyIndex });
+    const release = {
+      Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } },
+      Kind: 'code',
+      CronJobs: [],
+      Spec,
+    } as const;
+    await this.client().put(
+      '/v1/steppe/app/{name}/releases',
+      { name: 'shop' },
+      { ...release, JobModifyIndex: Job.JobModifyIndex },
+    );
     await this.server.settle();
   }
 

@@ -11,10 +11,7 @@ const NAMED = [
 ];
 
 async function judge({ address, server: { token } }: Shop): Promise<readonly Outcome[]> {
-  const apps = await new RegionReader(
-    createClient({ address, token, retries: 0 }, {}),
-    new Deadline(600_000),
-  ).apps();
+  const apps = await new RegionReader(createClient({ address, token, retries: 0 }, {}), new Deadline(600_000)).apps();
   const facts = { region: { apps } } as Facts;
   return APP_CHECK.applies?.(facts) === true ? APP_CHECK.judge(facts) : [];
 }
