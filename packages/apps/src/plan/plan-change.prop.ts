@@ -19,6 +19,8 @@ import { planAppChange } from './plan-change.js';
 import type { ChangeOf, FullPlan, ReleaseAction } from './plan.js';
 
 const SECRET = 'sesame';
+const viaJson = <T>(value: unknown): T =>
+  JSON.parse(JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? Number(each) : each)));
 const some = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
 const text = fc
   .array(fc.constantFrom('a', ' ', '"', '\\', '\n', '$', '${x}', '%{', 'u\u0308'), { maxLength: 4 })
@@ -30,7 +32,7 @@ const project = fc.record({
   args: fc.array(text, { maxLength: 2 }),
   domains: fc.subarray(['shop.example.com', 'www.example.com']),
   workers: fc.subarray(['mail', 'sums']),
-  cron: fc.dictionary(fc.constant('report'), fc.record({ at: fc.constant('@daily'), run: text })),
+  cron: fc.dictionary(fc.constant('report'), fc.record({ at: fc.constant('@daily'), run: text.map((each) => `echo ${each}`) })),
   values: some(values),
   settings: fc.record({
     count: some(fc.integer({ min: 1, max: 3 })),
@@ -64,7 +66,7 @@ const deployed = fc
 
 function planOf(app: AppState, change: Step): FullPlan {
   if (change.kind !== 'code') return planAppChange(app, change);
-  const { code, args, domains, workers, cron, values: given, settings } = change.project;
+  const { code, args, domains, workers, cron, values: given, settings } = viaJson<Project>(change.project);
   const uploadOf = (name: string) => `upload::sha256:${code.repeat(64)}/${name}.tar.gz`;
   const build = {
     app,
@@ -94,7 +96,7 @@ function planOf(app: AppState, change: Step): FullPlan {
 
 /** As the servers store it. */
 const stored = (job: unknown): Job =>
-  JOB_WIRE.encode(canonicalJob(decodeJob(readJobDocument(job)), { priority: 50, region: 'global' })) as unknown as Job;
+  viaJson(JOB_WIRE.encode(canonicalJob(decodeJob(readJobDocument(job)), { priority: 50, region: 'global' })));
 const contentOf = (job: JobInput | undefined): Job => stored({ ...job, Version: 0, Stable: false });
 const jobOf = ({ action, app }: FullPlan): Job => contentOf('job' in action ? action.job : app.job);
 
@@ -111,7 +113,7 @@ function after(app: AppState, change: Step): AppState {
     Kind: action.kind,
     Outcome: 'deployed',
     Revertible: true,
-    Spec: JSON.parse(JSON.stringify(encodeSpec(action.spec))),
+    Spec: viaJson(encodeSpec(action.spec)),
   };
   const record = { ...app.record, Releases: [...(release ? [release as AppRelease] : []), ...app.record.Releases] };
   const items = { ...app.items, ...(action.type === 'release' && action.items) };
