@@ -11,6 +11,7 @@ test('a drain names the ingress and each running app with a volume, once', async
   const all = [
     { JobID: 'shop' },
     { JobID: 'shop' },
+    { JobID: 'copy', Job: { ...Job, Type: 'batch' } },
     { JobID: 'ended', ClientStatus: 'complete' },
     { JobID: 'steppe-ingress', Job: { ...Job, TaskGroups: [{}] } },
     { JobID: 'steppe-ingress', Namespace: 'steppe-ingress' },
