@@ -14,55 +14,28 @@ export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export type { AppChoice } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
 export type { AppEvent, Report } from '../events.js';
-export {
-  accountPath,
-  authorityOf,
-  chooseCertificates,
-  listCertificates,
-  OWN_PREFIX,
-  parseAcmeAccount,
-  parseAcmeStorage,
-  parseCertificate,
-  storeAccount,
-  storeCertificate,
-  validityOf,
-} from '../ingress/certificates.js';
-export type { Certificate, Validity } from '../ingress/certificates.js';
-export { listController } from '../ingress/controller-files.js';
+export { listCertificates } from '../ingress/certificates.js';
 export { allowCommand, ingressWarnings } from '../ingress/domain-check.js';
-export {
-  CONTROLLER_TASK,
-  ingressText,
-  ISSUER_TASK,
-  policyText,
-  PROXY_TASK,
-  TRIAL_JOB,
-  trialText,
-} from '../ingress/ingress-job.js';
-export type { IngressPlacement } from '../ingress/ingress-job.js';
-export {
-  CERTIFICATES,
-  DEFAULT_MEMORY,
-  DEFAULT_READ_TIMEOUT,
-  hasIssuerTask,
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  servedBy,
-} from '../ingress/ingress-settings.js';
+export { collectDomainFacts, reorderCommand } from '../ingress/domain-facts.js';
+export type { DomainFacts } from '../ingress/domain-facts.js';
+export { enableIngress } from '../ingress/enable-ingress.js';
+export { allowDomain, disableIngress, listGrants } from '../ingress/ingress-access.js';
+export { INGRESS_DEFAULTS } from '../ingress/ingress-request.js';
+export type { IngressSession } from '../ingress/ingress-session.js';
+export { ingressSettingsOf } from '../ingress/ingress-settings.js';
 export type { IngressSettings } from '../ingress/ingress-settings.js';
 export { readIngress } from '../ingress/ingress-status.js';
 export type { IngressView } from '../ingress/ingress-status.js';
+export { PRIVATE_PORT, privateHost } from '../ingress/layout.js';
+export { addCertificate, removeCertificates } from '../ingress/own-certificates.js';
 export {
-  issuerStorage,
-  ORDER_STATE_PATH,
-  ORDER_WAITS,
-  PRIVATE_PORT,
-  privateHost,
-  SHARED_STORAGE,
-} from '../ingress/layout.js';
+  askCertificate,
+  certificateProblem,
+  isOrderWaiting,
+  ORDER_IS_WAITING,
+} from '../ingress/presented-certificate.js';
 export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
-export { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from '../ingress/traefik-release.js';
+export { SAFE_TRAEFIK } from '../ingress/traefik-release.js';
 export { splitStored } from '../jobs/task-env.js';
 export { describeAbsence, judgeCounts } from '../plan/change-warnings.js';
 export { planAppChange } from '../plan/plan-change.js';

@@ -1,7 +1,11 @@
 import type { ApiClient, Job } from '@steppe/api';
 import {
+  askCertificate,
+  certificateProblem,
   ingressWarnings,
+  isOrderWaiting,
   leavesOutDomains,
+  ORDER_IS_WAITING,
   PRIVATE_PORT,
   privateHost,
   readAppStatus,
@@ -17,12 +21,6 @@ import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatTime } from '../format/time.js';
-import {
-  askCertificate,
-  certificateProblem,
-  isOrderWaiting,
-  ORDER_IS_WAITING,
-} from '../ingress/presented-certificate.js';
 import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';

@@ -1,143 +1,79 @@
-import type { ApiClient, Job } from '@steppe/api';
-import { isRefusal, unlessMissing } from '@steppe/api/internal';
-import {
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  ingressText,
-  policyText,
-  registerJob,
-  requireRoom,
-  servedBy,
-  type IngressPlacement,
-  type IngressSettings,
-} from '@steppe/apps/internal';
-import { termsOf } from '@steppe/domain/internal';
-import { goQuote, type FlagValues } from '@steppe/values';
-import { withErrorPrefix } from '@steppe/values/internal';
-import { isDeepStrictEqual } from 'node:util';
+import type { ApiClient, Node } from '@steppe/api';
+import type { IngressSession } from '@steppe/apps/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import type { FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { BlockList, isIPv6 } from 'node:net';
+import { eventPrinter } from '../app/event-printer.js';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, connectionOf, createCommandClient, UsageError } from '../shared/command.js';
-import { grantedNamespaces, readGrants, readPlace, requireOwnSettings } from './stored-ingress.js';
+import { CLIENT_FLAGS, connectionOf, createCommandClient } from '../shared/command.js';
 
 export const COMMON_FLAGS = { ...CLIENT_FLAGS, ...MONITOR_FLAGS } as const;
+const PRIVATE_RANGES = [
+  '10.0.0.0/8',
+  '172.16.0.0/12',
+  '192.168.0.0/16',
+  '100.64.0.0/10',
+  '127.0.0.0/8',
+  '169.254.0.0/16',
+  'fc00::/7',
+  'fe80::/10',
+  '::1/128',
+];
 
-export interface Context {
+interface Context {
   readonly flags: FlagValues<typeof COMMON_FLAGS>;
   readonly io: CliIo;
 }
 
-export interface Ingress {
-  /** For the namespace of the ingress. */
-  readonly client: ApiClient;
-  /** The one that the command is about. */
-  readonly namespace: string;
-  readonly job: Job | undefined;
-  /** Whether the job or the policy names the namespace. */
-  readonly isEnabled: boolean;
-  /** Whether both do. */
-  readonly isServed: boolean;
-  /** The other namespaces that it serves. */
-  readonly others: string[];
-}
+export const createIngressClient = ({ flags, io }: Context): ApiClient =>
+  createCommandClient({ flags: { ...flags, namespace: INGRESS_JOB.namespace }, io });
 
-export async function openIngress({ flags, io }: Context): Promise<Ingress> {
-  const namespace = connectionOf({ flags, io }).namespace || 'default';
-  if (namespace === '*') throw new UsageError('Name one namespace with -namespace');
-  const client = createCommandClient({ flags: { ...flags, namespace: INGRESS }, io });
-  const [job, grants] = await withErrorPrefix('Error reading the ingress, which needs a management token: ', () =>
-    Promise.all([unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)), readGrants(client)]),
-  );
-  const others = [...new Set(grantedNamespaces(job, grants))].filter((each) => each !== namespace);
-  const dropped = servedBy(job).filter((each) => each !== namespace && !others.includes(each));
-  if (dropped.length > 0)
-    io.writeError(
-      `Warning: leaving out the namespaces ${dropped.map(goQuote).join(', ')}, which the job of the ingress lists but its policy does not allow. \`steppe ingress enable -namespace=NAME\` adds one.\n`,
-    );
-  return {
+/** Prints the events of a change, and monitors its evaluation. @returns the exit code */
+export async function changeIngress(
+  context: Context,
+  change: (session: IngressSession) => Promise<void>,
+): Promise<number> {
+  const { flags, io } = context;
+  const namespace = connectionOf(context).namespace || 'default';
+  const client = createIngressClient(context);
+  const print = eventPrinter(io);
+  let code = 0;
+  await change({
     client,
     namespace,
-    job,
-    others,
-    isServed: grantedNamespaces(job, grants).includes(namespace),
-    isEnabled: [...servedBy(job), ...grants].includes(namespace),
-  };
-}
-
-export const proxyMemoryOf = (job: Job | undefined): number =>
-  job?.TaskGroups?.[0]?.Tasks?.[0]?.Resources?.MemoryMB ?? 256;
-
-/** Changes whom it serves, and leaves the rest as it is. */
-export async function changePolicy(
-  ingress: Ingress,
-  changes: Partial<IngressSettings>,
-  context: Context,
-): Promise<number> {
-  const { client, job } = ingress;
-  const { volume } = await readPlace(client, job);
-  const settings = requireOwnSettings(job, volume?.Name);
-  if (settings === undefined || volume === undefined)
-    throw new Error('The ingress has no volume. Run `steppe ingress enable` first.');
-  const placement = {
-    nodeId: volume.NodeID,
-    volume: volume.Name,
-    memory: proxyMemoryOf(job),
-    autoRevert: true,
-    hasCanary: false,
-  };
-  return runIngress(ingress, { ...settings, ...changes }, placement, context);
-}
-
-export async function runIngress(
-  { client, job }: Ingress,
-  settings: IngressSettings,
-  placement: IngressPlacement,
-  context: Context,
-): Promise<number> {
-  const text = ingressText(settings, {
-    ...placement,
-    autoRevert: placement.autoRevert && (await isSafeToRevert(client, settings)),
+    isDetached: flags.detach === true,
+    report: (event) => {
+      if (event.type === 'progress') io.writeOut(`${event.message}\n`);
+      else if (event.type === 'enabled') printEnabled(event.namespaces, event.node, context);
+      else print(event);
+    },
+    follow: async (EvalID, kind) => {
+      code = await reportEvaluation(client, { EvalID }, { flags, io, isDeploying: kind === 'run' });
+      // Otherwise the output could end with the success of a rollback.
+      if (code !== 0 && kind === 'run') io.writeError('\nThe change of the ingress has not succeeded.\n');
+      return code === 0;
+    },
   });
-  await requireRoom(client, text);
-  const policy = {
-    Name: INGRESS,
-    Rules: policyText(settings.namespaces, settings.controller !== undefined),
-    JobACL: { Namespace: INGRESS, JobID: INGRESS },
-  };
-  await withErrorPrefix('Error applying the policy: ', () =>
-    unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name: INGRESS }, policy)),
-  );
-  const code = await reportEvaluation(client, await registerJob(client, text, job?.JobModifyIndex ?? 0), {
-    ...context,
-    isDeploying: true,
-  });
-  // Otherwise the output could end with the success of a rollback.
-  if (code !== 0) context.io.writeError('\nThe change of the ingress has not succeeded.\n');
   return code;
 }
 
-/** A rollback must not bring back a namespace, a grant or trust that was removed, nor a canary, for which the ports are taken. */
-async function isSafeToRevert(
-  client: ApiClient,
-  { namespaces, grants = [], terms = [] }: IngressSettings,
-): Promise<boolean> {
-  const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', INGRESS_JOB)))?.Versions ?? [];
-  // The newest version may still become stable.
-  const targets = [versions[0], versions.find(({ Stable, Stop }) => Stable && !Stop)];
-  return (
-    targets.flatMap(servedBy).every((name) => namespaces.includes(name)) &&
-    targets
-      .flatMap((job) => ingressSettingsOf(job)?.grants ?? [])
-      .every((old) => grants.some((each) => isDeepStrictEqual(each, old))) &&
-    targets
-      .flatMap((job) => ingressSettingsOf(job)?.terms ?? [])
-      .every(({ namespace, trust = [] }) => trust.every((each) => termsOf(terms, namespace).trust.includes(each))) &&
-    targets.every((job) => !job?.TaskGroups?.[0]?.Update?.Canary)
+function printEnabled(namespaces: readonly string[], node: Node, { flags, io }: Context): void {
+  const address = node.Attributes?.['unique.network.ip-address'] ?? '';
+  io.writeOut(
+    `\n${oneLine(`The ingress ${flags.detach === true ? 'will serve' : 'serves'} the namespaces ${namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
   );
+  if (isPrivate(address))
+    io.writeOut(
+      'That address is private. Public domains need the public address that leads to this node, which a cloud shows in its console.\n',
+    );
 }
 
-export const unlessWithoutAcl = (request: Promise<unknown>): Promise<unknown> =>
-  request.catch((error: unknown) => {
-    if (!isRefusal(error, 'ACL_DISABLED')) throw error;
-  });
+function isPrivate(address: string): boolean {
+  const familyOf = (each: string): 'ipv4' | 'ipv6' => (isIPv6(each) ? 'ipv6' : 'ipv4');
+  const list = new BlockList();
+  for (const [base = '', bits] of PRIVATE_RANGES.map((range) => range.split('/')))
+    list.addSubnet(base, Number(bits), familyOf(base));
+  return list.check(address, familyOf(address));
+}

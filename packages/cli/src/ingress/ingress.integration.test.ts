@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Job } from '@steppe/api';
-import { DEFAULT_IMAGE, ingressSettingsOf, policyText } from '@steppe/apps/internal';
+import { INGRESS_DEFAULTS, ingressSettingsOf } from '@steppe/apps/internal';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { jsonField } from '../shared/json-field.js';
@@ -100,6 +100,9 @@ const refusal = (text: string, writes: readonly string[] = []) => ({
   writes,
 });
 
+const policyText = (names: readonly string[]): string =>
+  names.map((name) => `namespace "${name}" {\n  capabilities = ["read-job"]\n}\n`).join('\n');
+
 const BOTH = ['default', 'other'];
 const UNSTABLE = { Stable: false };
 
@@ -128,7 +131,7 @@ test('ingress enable claims no success that it has not seen', async () => {
 });
 
 describe('ingress enable', () => {
-  const IMAGE = DEFAULT_IMAGE;
+  const IMAGE = INGRESS_DEFAULTS.image;
   const ENGINES = { docker: { Healthy: true }, podman: { Healthy: true } };
 
   test('first creates a namespace, a volume on the oldest usable node, and a policy for the job alone', async () => {

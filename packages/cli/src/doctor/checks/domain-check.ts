@@ -1,15 +1,14 @@
 import {
   allowCommand,
-  CONTROLLER_TASK,
-  INGRESS,
-  ISSUER_TASK,
+  certificateProblem,
   leavesOutDomains,
+  ORDER_IS_WAITING,
+  reorderCommand,
   shareProblem,
-  type Validity,
+  type DomainFacts,
 } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
-import { certificateProblem, ORDER_IS_WAITING } from '../../ingress/presented-certificate.js';
-import type { DomainFacts } from '../facts/domain-facts.js';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { given, type Check, type Outcome } from './check.js';
 
 const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
@@ -23,7 +22,7 @@ function judgeIngress({
   if (namespace === undefined) return [];
   const subject = 'ingress';
   if (Address === '') {
-    const remedy = `\`steppe job status -namespace=${INGRESS} ${INGRESS}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
+    const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
   }
   if (HasController || !supportsController) return [];
@@ -47,7 +46,7 @@ const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
   });
 
 function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number], nowMs: number): readonly Outcome[] {
-  const { Namespaces, HasController, certificates, issuer } = ingress;
+  const { Namespaces, HasController, certificates } = ingress;
   const { Name, Namespace, App, Taken } = domain;
   const subject = `domain ${Name}`;
   const warning = (cause: string, remedy: string): readonly Outcome[] => [
@@ -67,10 +66,7 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
   const facts = certificates[Name];
   if (facts === undefined) return [];
   const { source, error, isWaiting } = facts;
-  const tasks = HasController
-    ? ` -task=${CONTROLLER_TASK}${issuer === ISSUER_TASK ? ` -task=${ISSUER_TASK}` : ''}`
-    : '';
-  const judge = (validity: Validity | null): readonly Outcome[] => {
+  const judge = (validity: Parameters<typeof certificateProblem>[0]): readonly Outcome[] => {
     const problem =
       certificateProblem(validity, nowMs) ??
       (source === 'earlier' ? 'still has the certificate of an earlier ACME server' : undefined);
@@ -92,7 +88,7 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
     }
     const cause =
       error === undefined ? `It ${problem}. The ingress may still be asking for one` : `It ${problem}: ${error}`;
-    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`steppe job restart -yes -namespace=${INGRESS}${tasks} ${INGRESS}\`${HasController ? ', up to four times an hour' : ''}.`;
+    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${reorderCommand(ingress)}\`${HasController ? ', up to four times an hour' : ''}.`;
     return [{ severity, subject, cause, remedy }];
   };
   return given(facts.validity, judge, subject);

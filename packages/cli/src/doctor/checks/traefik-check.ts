@@ -1,6 +1,4 @@
-import { replacementFor } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
-import { installAdvice } from '../../ingress/traefik-update.js';
 import { given, type Check, type Outcome } from './check.js';
 
 const SUBJECT = 'ingress';
@@ -13,11 +11,10 @@ export const TRAEFIK_CHECK: Check = {
       ? []
       : given(
           domains.traefik,
-          ({ version, settings }): readonly Outcome[] => {
-            const safe = replacementFor(version);
-            if (safe === undefined) return [];
-            const cause = `It runs Traefik ${version}, and releases before ${safe} have known security holes`;
-            return [{ severity: 'warning', subject: SUBJECT, cause, remedy: oneLine(installAdvice(settings, safe)) }];
+          ({ version, replacement }): readonly Outcome[] => {
+            if (replacement === undefined) return [];
+            const cause = `It runs Traefik ${version}, and releases before ${replacement.release} have known security holes`;
+            return [{ severity: 'warning', subject: SUBJECT, cause, remedy: oneLine(replacement.advice) }];
           },
           SUBJECT,
         ),

@@ -7,13 +7,13 @@ import type {
   SchedulerConfiguration,
 } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
+import { collectDomainFacts, type DomainFacts } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
-import { collectDomainFacts, type DomainFacts } from './domain-facts.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
 import { RegionReader, type AppFacts, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
 

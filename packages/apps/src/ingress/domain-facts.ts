@@ -1,28 +1,31 @@
+// What `steppe doctor` finds out about the ingress, as far as its token and its time allow.
 import type { ApiClient } from '@steppe/api';
-import {
-  authorityOf,
-  chooseCertificates,
-  CONTROLLER_TASK,
-  hasIssuerTask,
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  ISSUER_TASK,
-  listCertificates,
-  PROXY_TASK,
-  readIngress,
-  type IngressView,
-  type Validity,
-} from '@steppe/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { readBody } from '@steppe/runtime/http/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import * as v from 'valibot';
-import { askCertificate, isOrderWaiting } from '../../ingress/presented-certificate.js';
-import { readBody } from '../../shared/read-body.js';
-import type { Deadline } from './deadline.js';
-import { valueOf, type Fact } from './fact.js';
-import { collectTraefikFacts, readAllocationId, type TraefikFacts } from './traefik-facts.js';
+import { authorityOf, chooseCertificates, listCertificates, type Validity } from './certificates.js';
+import { CONTROLLER_TASK, ISSUER_TASK, PROXY_TASK } from './ingress-job.js';
+import { hasIssuerTask, INGRESS, INGRESS_JOB, ingressSettingsOf } from './ingress-settings.js';
+import { readIngress, type IngressView } from './ingress-status.js';
+import { askCertificate, isOrderWaiting } from './presented-certificate.js';
+import { replacementFor, versionIn } from './traefik-release.js';
+import { askRunningTraefik, installAdvice } from './traefik-update.js';
+
+type Fact<T> = { readonly value: T } | { readonly missing: string };
+const valueOf = <T>(fact: Fact<T>): T | undefined => ('value' in fact ? fact.value : undefined);
+
+interface Deadline {
+  /** Runs one step. Never rejects. */
+  attempt<T>(step: (options: { readonly signal: AbortSignal }) => Promise<T>): Promise<Fact<T>>;
+}
+
+interface TraefikFacts {
+  readonly version: string;
+  /** If it has known holes, the release that should replace it, and how to get there. */
+  readonly replacement: { readonly release: string; readonly advice: string } | undefined;
+}
 
 interface CertificateFacts {
   /** `null` if the ingress presents none. */
@@ -93,6 +96,12 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   return { ...ingress, certificates: Object.fromEntries(entries), traefik: await traefik, issuer };
 }
 
+/** Makes the ingress order its certificates again. */
+export function reorderCommand({ HasController, issuer }: DomainFacts): string {
+  const tasks = HasController ? [CONTROLLER_TASK, ...(issuer === ISSUER_TASK ? [ISSUER_TASK] : [])] : [];
+  return `steppe job restart -yes -namespace=${INGRESS}${tasks.map((task) => ` -task=${task}`).join('')} ${INGRESS}`;
+}
+
 function errorOfTraefik(lines: readonly string[], domain: string): string | undefined {
   const line = lines.findLast(
     (each) => each.includes(' ERR ') && each.includes('error=') && each.split(/[^\w.-]/).includes(domain),
@@ -128,4 +137,32 @@ async function readLog(
   };
   const { body } = await client.download('/v1/client/fs/logs/{id}', query, options);
   return String(await readBody(body, 2 * LOG_BYTES)).split('\n');
+}
+
+async function collectTraefikFacts(client: ApiClient, deadline: Deadline): Promise<Fact<TraefikFacts>> {
+  const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
+  if ('missing' in job) return job;
+  const settings = ingressSettingsOf(job.value);
+  if (settings === undefined) return { missing: 'the job of the ingress has no settings' };
+  const output = await deadline.attempt(async (options) =>
+    askRunningTraefik(client, await readAllocationId(client, options), options.signal),
+  );
+  // A token that may only read gets what `ingress enable` has seen, or what the tag of the official image says.
+  const version =
+    'value' in output
+      ? versionIn(output.value)
+      : (settings.version ?? /^docker\.io\/library\/traefik:v(\d{1,4}\.\d{1,4}\.\d{1,4})$/.exec(settings.source)?.[1]);
+  if (version !== undefined) {
+    const release = replacementFor(version);
+    const replacement = release === undefined ? undefined : { release, advice: installAdvice(settings, release) };
+    return { value: { version, replacement } };
+  }
+  const cause =
+    'value' in output ? 'it names none' : `${oneLine(output.missing)}; \`steppe ingress enable -update\` records it`;
+  return { missing: `the version of Traefik is unknown: ${cause}` };
+}
+
+async function readAllocationId(client: ApiClient, options: { readonly signal: AbortSignal }): Promise<string> {
+  const query = { path: INGRESS, namespace: INGRESS, stale: true };
+  return (await client.get('/v1/service/{path}', query, options))?.[0]?.AllocID ?? '';
 }

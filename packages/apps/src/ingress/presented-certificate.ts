@@ -1,15 +1,16 @@
-import { ORDER_STATE_PATH, ORDER_WAITS, validityOf, type Validity } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { abortable, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
+import { validityOf, type Validity } from './certificates.js';
+import { ORDER_STATE_PATH, ORDER_WAITS } from './layout.js';
 
 const TIMEOUT_MS = 2_000;
 /** Renewal begins when a third of the time is left. */
 const OVERDUE = { share: 1 / 4, ms: 25 * 86_400_000 };
 
-export const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
+const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
 /** The certificate that the ingress presents for a domain; `null` if it has none. From outside, only the domain leads there. */
 export const askCertificate = (address: string, domain: string, signal?: AbortSignal): Promise<Validity | null> =>

@@ -1,0 +1,163 @@
+import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { errorMessage } from '@steppe/values';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { hashTree, sendUploads, uploadSource } from '#workstation';
+import { registerJob } from '../apply/register-job.js';
+import { appError } from '../errors.js';
+import type { Session } from '../events.js';
+import { listController } from './controller-files.js';
+import { ingressText, type IngressPlacement } from './ingress-job.js';
+import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
+import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
+import type { IngressSession } from './ingress-session.js';
+import { DEFAULT_MEMORY, hasIssuerTask, INGRESS, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
+import { deleteSpareVolumes, ensureVolume, takeOverStorage } from './ingress-volume.js';
+import { runIngress } from './run-ingress.js';
+import {
+  proxyMemoryOf,
+  readPlace,
+  readStoredIngress,
+  requireOwnSettings,
+  type Place,
+  type StoredIngress,
+} from './stored-ingress.js';
+import { versionIn } from './traefik-release.js';
+import { tryProgram, updateTraefik } from './traefik-update.js';
+
+/** The ingress as it is, and the node on which it will run. */
+interface Survey {
+  readonly stored: StoredIngress;
+  readonly place: Place;
+  readonly earlier: IngressSettings | undefined;
+  readonly node: Node;
+  readonly isMove: boolean;
+}
+
+/** With the allocation that serves now. */
+type Situation = Survey & { readonly running: AllocationListStub | undefined };
+
+/** Starts, changes or moves the ingress, and lets it serve the namespace. */
+export async function enableIngress(session: IngressSession, request: IngressRequest): Promise<void> {
+  const { client, report, namespace, isDetached } = session;
+  checkRequest(request);
+  const survey = await surveyIngress(session, request);
+  const { stored, place, node } = survey;
+  const wanted = settingsFor(request, namespace, survey);
+
+  await ensureNamespace(client);
+  const controller = await sendController(session, survey);
+  await awaitStopped(session, node.ID);
+  const situation = { ...survey, running: stored.job && (await findRunning(client)) };
+  const settings = await chooseTraefik(session, situation, { ...wanted, controller }, request);
+  if (controller !== undefined) await keepAccount(session, situation);
+  if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
+    const message =
+      'Let’s Encrypt refuses an -email at a domain for examples; pass your own address, or -email= for none';
+    report({ type: 'warning', message });
+  }
+  const placement = await makeRoom(session, situation, settings);
+
+  if (!(await runIngress(session, stored.job, settings, placement))) return;
+  report({ type: 'enabled', namespaces: settings.namespaces, node });
+  if (placement.hasCanary) await removeCanary(client, settings, placement);
+  if (!isDetached) await deleteSpareVolumes(session, place, placement.volume);
+}
+
+async function surveyIngress(session: IngressSession, request: IngressRequest): Promise<Survey> {
+  const { client, namespace } = session;
+  const stored = await readStoredIngress(session);
+  if (!(await hasNamespace(client, namespace))) throw appError('APP_REFUSED', `There is no namespace "${namespace}".`);
+  const place = await readPlace(client, stored.job);
+  const earlier = requireOwnSettings(stored.job, place.volume?.Name);
+  const node = await chooseNode(client, request, place.volume?.NodeID);
+  return { stored, place, earlier, node, isMove: stored.job !== undefined && place.volume?.NodeID !== node.ID };
+}
+
+const hasNamespace = async (client: ApiClient, name: string): Promise<boolean> =>
+  (await unlessMissing(client.get('/v1/namespace/{name}', { name }))) !== undefined;
+
+const ensureNamespace = (client: ApiClient): Promise<void> =>
+  withErrorPrefix(`Error creating the namespace ${INGRESS}: `, async () => {
+    const body = { Name: INGRESS, Description: 'The proxy of `steppe ingress`' };
+    if (!(await hasNamespace(client, INGRESS))) await client.put('/v1/namespace/{name}', { name: INGRESS }, body);
+  });
+
+/** Uploads the controller. `undefined` if the ingress has to do without, which is an error once it has had one. */
+async function sendController(
+  { client, report }: Session,
+  { node, earlier }: Survey,
+): Promise<IngressSettings['controller']> {
+  const without = (cause: string): undefined => {
+    if (earlier?.controller !== undefined)
+      throw appError('APP_REFUSED', `The controller of the ingress cannot run: ${cause}.`);
+    const message = `the ingress has no controller, so it routes by tags alone, also to unhealthy instances: ${cause}`;
+    report({ type: 'warning', message });
+  };
+  if ((await unlessMissing(client.get('/v1/steppe/ingress', {}))) === undefined)
+    return without('the servers need an upgrade');
+  if (node.Attributes?.['driver.node.isolation']?.includes('sandbox') !== true)
+    return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
+  let files;
+  try {
+    files = listController();
+  } catch (error) {
+    return earlier?.controller ?? without(errorMessage(error));
+  }
+  const upload = await hashTree('controller', files);
+  await sendUploads({ client, report: () => undefined }, [upload]);
+  return { source: uploadSource(upload), module: files.module, isIssuer: true };
+}
+
+/** Tries a Traefik that would replace a running one, and records its version. */
+async function chooseTraefik(
+  session: IngressSession,
+  { node, earlier, running, isMove }: Situation,
+  wanted: IngressSettings,
+  { updatesTraefik }: IngressRequest,
+): Promise<IngressSettings> {
+  const settings = isMove ? { ...wanted, version: undefined } : wanted;
+  if (updatesTraefik) return updateTraefik(session, settings, { nodeId: node.ID, runningId: running?.ID });
+  if (running?.NodeID !== node.ID || settings.source === earlier?.source || session.isDetached) return settings;
+  const output = await tryProgram(session, settings, { nodeId: node.ID, pullsAgain: false });
+  return { ...settings, version: versionIn(output ?? '') };
+}
+
+/** A controller continues with the ACME account of a Traefik whose file it could not read. */
+async function keepAccount(session: Session, { earlier, running, isMove }: Situation): Promise<void> {
+  if (earlier === undefined || running === undefined) return;
+  if (earlier.controller === undefined || (isMove && hasIssuerTask(earlier)))
+    await takeOverStorage(session, running.ID, earlier);
+}
+
+/** Gives the ingress a volume on its node, and the memory that fits there. */
+async function makeRoom(
+  { client, report, isDetached }: IngressSession,
+  { stored, place, earlier, node, running, isMove }: Situation,
+  settings: IngressSettings,
+): Promise<IngressPlacement> {
+  // Unless the user has chosen, it keeps what it has, because a change would restart it.
+  const keepsMemory = earlier?.controller !== undefined && running?.NodeID === node.ID;
+  const wanted = {
+    nodeId: node.ID,
+    volume: await ensureVolume(client, place, node),
+    memory: settings.memory ?? (keepsMemory ? proxyMemoryOf(stored.job) : defaultMemory(node)),
+    autoRevert: !isMove || running !== undefined,
+    hasCanary: running !== undefined && running.NodeID !== node.ID && !isDetached,
+  };
+  if (settings.memory !== undefined) return wanted;
+  const { memory } = await fitMemory(client, settings, wanted);
+  const message = `for lack of room, the proxy has ${memory} MiB, for about ${6 * memory} open connections; -memory changes that`;
+  if (memory < DEFAULT_MEMORY) report({ type: 'warning', message });
+  return { ...wanted, memory };
+}
+
+/** A later change can be rolled back only to a version without a canary. */
+async function removeCanary(client: ApiClient, settings: IngressSettings, placement: IngressPlacement): Promise<void> {
+  const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
+  await registerJob(
+    client,
+    ingressText(settings, { ...placement, hasCanary: false, autoRevert: false }),
+    JobModifyIndex,
+  );
+}

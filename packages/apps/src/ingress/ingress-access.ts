@@ -1,0 +1,67 @@
+// Changes whom the ingress serves, and leaves the rest as it is.
+import type { Job } from '@steppe/api';
+import { goQuote } from '@steppe/values';
+import { appError } from '../errors.js';
+import type { IngressSession } from './ingress-session.js';
+import { ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
+import { runIngress, stopIngress } from './run-ingress.js';
+import { proxyMemoryOf, readPlace, readStoredIngress, requireOwnSettings } from './stored-ingress.js';
+
+const DOMAIN = /^[a-z\d-]{1,63}(?:\.[a-z\d-]{1,63}){1,20}$/;
+
+/** Withdraws the namespace, and stops the ingress after the last one. */
+export async function disableIngress(session: IngressSession): Promise<void> {
+  const { job, others, isEnabled } = await readStoredIngress(session);
+  if (!isEnabled) throw appError('APP_REFUSED', `No ingress serves the namespace "${session.namespace}".`);
+  await (others.length > 0 ? changeAccess(session, job, { namespaces: [...others] }) : stopIngress(session, job));
+}
+
+export const listGrants = async (session: IngressSession): Promise<NonNullable<IngressSettings['grants']>> =>
+  ingressSettingsOf((await readStoredIngress(session)).job)?.grants ?? [];
+
+/** Lets the namespace serve a domain of another, or withdraws that. @param options - `app` is the next owner, or empty */
+export async function allowDomain(
+  session: IngressSession,
+  given: string,
+  { app, remove }: { readonly app: string; readonly remove: boolean },
+): Promise<void> {
+  const { namespace } = session;
+  const domain = given.toLowerCase().replace(/\.$/, '');
+  if (!DOMAIN.test(domain))
+    throw appError('APP_SETTING_INVALID', `Name a domain such as shop.example.com, got ${goQuote(given)}`);
+  const { job, others, isServed } = await readStoredIngress(session);
+  const { grants: before = [], controller } = ingressSettingsOf(job) ?? {};
+  if (controller === undefined || job?.Stop !== false || !(isServed || remove))
+    throw appError(
+      'APP_REFUSED',
+      `No ingress with a controller serves the namespace "${namespace}". Run \`steppe ingress enable -namespace=${namespace}\` first.`,
+    );
+  // A domain goes to one app.
+  const kept = before.filter(
+    (each) => each.domain !== domain || (each.namespace !== namespace && (remove || app === '' || each.app === '')),
+  );
+  if (remove && kept.length === before.length)
+    throw appError('APP_REFUSED', `The namespace "${namespace}" has no permission for ${domain}.`);
+  const grants = remove ? kept : [...kept, { domain, namespace, app }];
+  const namespaces = [...others, ...(isServed ? [namespace] : [])].toSorted();
+  await changeAccess(session, job, { namespaces, grants });
+}
+
+async function changeAccess(
+  session: IngressSession,
+  job: Job | undefined,
+  changes: Pick<IngressSettings, 'namespaces' | 'grants'>,
+): Promise<void> {
+  const { volume } = await readPlace(session.client, job);
+  const settings = requireOwnSettings(job, volume?.Name);
+  if (settings === undefined || volume === undefined)
+    throw appError('APP_REFUSED', 'The ingress has no volume. Run `steppe ingress enable` first.');
+  const placement = {
+    nodeId: volume.NodeID,
+    volume: volume.Name,
+    memory: proxyMemoryOf(job),
+    autoRevert: true,
+    hasCanary: false,
+  };
+  await runIngress(session, job, { ...settings, ...changes }, placement);
+}

@@ -1,0 +1,87 @@
+// The node of the ingress, and the room that it has there.
+import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { watchUntil } from '#workstation';
+import { hasEnded } from '../apply/batch-allocation.js';
+import { planJob } from '../apply/register-job.js';
+import { appError } from '../errors.js';
+import { ingressText, type IngressPlacement } from './ingress-job.js';
+import type { IngressRequest } from './ingress-request.js';
+import type { IngressSession } from './ingress-session.js';
+import { DEFAULT_MEMORY, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
+
+const LEAST_MEMORY = 256;
+const MAX_MEMORY_SHARE = 0.4;
+
+const isUsable = ({ Status, SchedulingEligibility }: Pick<Node, 'Status' | 'SchedulingEligibility'>): boolean =>
+  Status === 'ready' && SchedulingEligibility === 'eligible';
+
+/** The ingress never moves by itself, because the domains lead to its node. */
+export async function chooseNode(
+  client: ApiClient,
+  { node: given, findNode }: IngressRequest,
+  current: string | undefined,
+): Promise<Node> {
+  const nodes = await client.get('/v1/nodes', {});
+  const [named, namesake] = nodes.filter((node) => node.Name === given && isUsable(node));
+  const [oldest] = nodes
+    .filter(isUsable)
+    .toSorted(
+      (a, b) => Number(b.NodePool === 'default') - Number(a.NodePool === 'default') || a.CreateIndex - b.CreateIndex,
+    );
+  const id =
+    given === undefined
+      ? (current ?? oldest?.ID)
+      : named !== undefined && namesake === undefined
+        ? named.ID
+        : await findNode(given);
+  if (id === undefined)
+    throw appError('APP_REFUSED', 'The region has no node that is ready and eligible; see `steppe node status`.');
+  const node = await unlessMissing(client.get('/v1/node/{id}', { id }));
+  if (node !== undefined && (isUsable(node) || (id === current && node.Status === 'ready' && !node.Drain))) return node;
+  const state = node === undefined ? 'gone' : node.Status === 'ready' ? 'not eligible' : node.Status;
+  throw appError(
+    'APP_REFUSED',
+    `The node ${id.slice(0, 8)} is ${state}. Pass -node with another one, to move the ingress there; see \`steppe node status\`.`,
+  );
+}
+
+const listAllocations = async (client: ApiClient): Promise<readonly AllocationListStub[]> =>
+  (await unlessMissing(client.get('/v1/job/{id}/allocations', INGRESS_JOB))) ?? [];
+
+export const findRunning = async (client: ApiClient): Promise<AllocationListStub | undefined> =>
+  (await listAllocations(client)).find(
+    ({ ClientStatus, DesiredStatus, DeploymentStatus }) =>
+      ClientStatus === 'running' && DesiredStatus === 'run' && DeploymentStatus?.Canary !== true,
+  );
+
+/** An allocation that is stopping still has the ports and the memory. */
+export async function awaitStopped(session: IngressSession, nodeId: string): Promise<void> {
+  const { client, report } = session;
+  const isFree = (all: readonly AllocationListStub[]): boolean =>
+    all.every((each) => each.NodeID !== nodeId || each.DesiredStatus === 'run' || hasEnded(each));
+  if (isFree(await listAllocations(client))) return;
+  report({ type: 'progress', message: 'Waiting for the earlier ingress to stop' });
+  await watchUntil(session, (options) => client.watch('/v1/job/{id}/allocations', INGRESS_JOB, options), isFree);
+}
+
+export const defaultMemory = ({ NodeResources }: Node): number =>
+  Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_SHARE));
+
+/** Halves the memory while the node lacks it. */
+export async function fitMemory(
+  client: ApiClient,
+  settings: IngressSettings,
+  placement: IngressPlacement,
+): Promise<IngressPlacement> {
+  if (placement.memory <= LEAST_MEMORY) return placement;
+  const { FailedTGAllocs, Annotations } = await planJob(client, ingressText(settings, placement));
+  const isShort = Object.values(FailedTGAllocs ?? {}).some(
+    (each) => each?.DimensionExhausted?.['memory'] !== undefined,
+  );
+  if (!isShort && (Annotations?.PreemptedAllocs ?? []).length === 0) return placement;
+  return fitMemory(client, settings, {
+    ...placement,
+    memory: Math.max(LEAST_MEMORY, Math.floor(placement.memory / 2)),
+  });
+}

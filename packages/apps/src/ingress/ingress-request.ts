@@ -1,0 +1,129 @@
+// What a caller asks of `enableIngress`, and the settings that follow from it.
+import type { Node } from '@steppe/api';
+import { certificatesIn } from '@steppe/certificates/internal';
+import { TRUSTS, type NamespaceTerms } from '@steppe/domain/internal';
+import { goQuote } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { isIP } from 'node:net';
+import { appError } from '../errors.js';
+import { DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
+import type { PemFile } from './own-certificates.js';
+import type { StoredIngress } from './stored-ingress.js';
+import { DEFAULT_IMAGE } from './traefik-release.js';
+
+export const INGRESS_DEFAULTS = { image: DEFAULT_IMAGE, memory: DEFAULT_MEMORY, readTimeout: DEFAULT_READ_TIMEOUT };
+const MIN_MEMORY = 128;
+const SHARE_FLAGS = [
+  ['max-routes', 'routes'],
+  ['max-tags-kib', 'tagsKib'],
+  ['max-domains', 'domains'],
+  ['max-orders', 'orders'],
+] as const;
+
+/** What it leaves out stays as it is. */
+export interface IngressRequest {
+  readonly settings: Pick<IngressSettings, 'readTimeout' | 'responseTimeout' | 'trustedProxies' | 'memory'> &
+    Readonly<Record<'email' | 'server', string | undefined>>;
+  /** Those of the namespace. */
+  readonly terms: Omit<NamespaceTerms[number], 'namespace'>;
+  /** That of the ACME server; one without a name removes it. */
+  readonly ca: PemFile | undefined;
+  readonly image: string | undefined;
+  readonly program: string | undefined;
+  readonly updatesTraefik: boolean;
+  /** A name, an ID or a prefix. */
+  readonly node: string | undefined;
+  /** Finds the ID of that node, unless it is the only usable one of its name. */
+  readonly findNode: (given: string) => Promise<string>;
+}
+
+const invalid = (message: string): Error => appError('APP_SETTING_INVALID', message);
+
+/** @throws APP_SETTING_INVALID, or APP_REFUSED for a file without a certificate */
+export function checkRequest(request: IngressRequest): void {
+  const { image, program, ca, settings, terms } = request;
+  const { email = '', server = '', memory = MIN_MEMORY, trustedProxies = [] } = settings;
+  if (image !== undefined && program !== undefined) throw invalid('-image cannot be used with -program');
+  const empty = (['image', 'program', 'node'] as const).find((key) => request[key] === '');
+  if (empty !== undefined) throw invalid(`-${empty} must not be empty`);
+  if (server !== '' && !(/^https:\/\/\S+$/.test(server) && URL.canParse(server)))
+    throw invalid('-acme-server must be an https:// URL');
+  if (!/^(?:[^\s@]+@[^\s@]+)?$/.test(email)) throw invalid('-email must be an email address');
+  if (memory < MIN_MEMORY) throw invalid(`-memory must be at least ${MIN_MEMORY}, got ${memory}`);
+  const range = trustedProxies.find((each) => !isRange(each));
+  if (range !== undefined)
+    throw invalid(`-trusted-proxies takes IP addresses, and ranges such as 10.0.0.0/8, got ${goQuote(range)}`);
+  if (ca?.name && certificatesIn(ca.text).length === 0)
+    throw appError('APP_REFUSED', `${ca.name} has no certificate in PEM format.`);
+  for (const [flag, key] of SHARE_FLAGS)
+    if ((terms[key] ?? 1) < 1) throw invalid(`-${flag} must be at least 1, got ${terms[key]}`);
+  const unknown = terms.trust?.find((each) => !TRUSTS.some((known) => known === each));
+  if (unknown !== undefined) throw invalid(`-trust takes ${TRUSTS.join(', ')}, or only none, got ${goQuote(unknown)}`);
+}
+
+function isRange(text: string): boolean {
+  const [, address = '', bits = '0'] = /^([^/%]+)(?:\/(0|[1-9]\d{0,2}))?$/.exec(text) ?? [];
+  return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
+}
+
+/** The earlier settings with the changes of a request, and with the namespace. The order of the keys is stored. */
+export function settingsFor(
+  request: IngressRequest,
+  namespace: string,
+  {
+    stored,
+    earlier,
+    node,
+  }: { readonly stored: StoredIngress; readonly earlier: IngressSettings | undefined; readonly node: Node },
+): IngressSettings {
+  const { others, isEnabled } = stored;
+  // A namespace that has left the ingress takes its share and its trust along.
+  const kept = earlier?.terms?.filter((each) =>
+    each.namespace === namespace ? isEnabled : others.includes(each.namespace),
+  );
+  return {
+    email: '',
+    server: '',
+    ca: '',
+    ...earlier,
+    ...withoutUndefined(request.settings),
+    // The job gets only the certificates, because the file may also hold a key.
+    ...(request.ca !== undefined && { ca: certificatesIn(request.ca.text).join('') }),
+    ...programOf(request, earlier, node),
+    namespaces: [...others, namespace].toSorted(),
+    terms: withTerms(kept, namespace, withoutUndefined(request.terms)),
+  };
+}
+
+const withoutUndefined = (values: object): object =>
+  Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
+
+/** How a node runs Traefik. @throws APP_REFUSED if it cannot */
+function programOf(
+  { image, program }: IngressRequest,
+  earlier: IngressSettings | undefined,
+  node: Node,
+): Pick<IngressSettings, 'driver' | 'source' | 'isDefaultImage' | 'version'> {
+  const engine = ['docker', 'podman'].find((each) => node.Drivers?.[each]?.Healthy === true);
+  const isImage =
+    image !== undefined ||
+    (program === undefined && (earlier === undefined ? engine !== undefined : earlier.driver !== 'exec'));
+  const driver = isImage ? engine : 'exec';
+  if (driver === undefined)
+    throw appError(
+      'APP_REFUSED',
+      `The node ${oneLine(node.Name)} runs no containers. Install Traefik there, and pass -program.`,
+    );
+  const source = image ?? program ?? earlier?.source ?? (isImage ? DEFAULT_IMAGE : 'traefik');
+  const isDefaultImage = !isImage
+    ? undefined
+    : image === undefined && (earlier === undefined || earlier.isDefaultImage);
+  return { driver, source, isDefaultImage, version: source === earlier?.source ? earlier.version : undefined };
+}
+
+/** The settings stay as they are if nothing changes. */
+function withTerms(all: NamespaceTerms | undefined, namespace: string, changes: object): NamespaceTerms | undefined {
+  if (Object.keys(changes).length === 0) return all;
+  const own = { namespace, ...all?.find((each) => each.namespace === namespace), ...changes };
+  return [...(all ?? []).filter((each) => each.namespace !== namespace), own];
+}

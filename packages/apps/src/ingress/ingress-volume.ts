@@ -1,0 +1,82 @@
+// The volume in which the ingress has its keys.
+import type { ApiClient, Node } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { SystemClock } from '@steppe/runtime';
+import { readBody } from '@steppe/runtime/http/internal';
+import { retry } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { randomUUID } from 'node:crypto';
+import { execIn, messagesTo } from '#workstation';
+import type { Session } from '../events.js';
+import { createVolume } from '../volumes/app-volumes.js';
+import {
+  accountPath,
+  authorityOf,
+  parseAcmeAccount,
+  parseAcmeStorage,
+  storeAccount,
+  storeCertificate,
+} from './certificates.js';
+import { PROXY_TASK } from './ingress-job.js';
+import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
+import { issuerStorage, SHARED_STORAGE } from './layout.js';
+import type { Place } from './stored-ingress.js';
+
+const MAX_STORAGE_BYTES = 64 * 2 ** 20;
+
+/** @returns the name of its volume on a node */
+export async function ensureVolume(client: ApiClient, { volume, all }: Place, node: Node): Promise<string> {
+  const known = [volume, ...all].find((each) => each?.NodeID === node.ID);
+  if (known !== undefined) return known.Name;
+  // All namespaces share the names of a node's volumes, and each node with a volume of its name keeps room for the ingress.
+  const isFree = all.length === 0 && node.HostVolumes?.[CERTIFICATES] === undefined;
+  const name = isFree ? CERTIFICATES : `${CERTIFICATES}-${randomUUID().slice(0, 8)}`;
+  await createVolume(client, { name, requirements: [], nodeId: node.ID });
+  return name;
+}
+
+/** They have copies of the keys. */
+export async function deleteSpareVolumes({ client, report }: Session, { all }: Place, kept: string): Promise<void> {
+  const warn = messagesTo(report, 'warning');
+  for (const { ID: id, NodeID } of all.filter(({ Name }) => Name !== kept)) {
+    const force = (await unlessMissing(client.get('/v1/node/{id}', { id: NodeID })))?.Status !== 'ready';
+    try {
+      // The old allocation is still stopping.
+      await retry(
+        { clock: new SystemClock(), backoff: { baseMs: 1_000, maxMs: 1_000 }, maxAttempts: force ? 1 : 40 },
+        () => unlessMissing(client.delete('/v1/volume/host/{id}', { id, force })),
+      );
+      if (force) warn(`the disk of the node ${NodeID.slice(0, 8)} may still have the keys of the certificates`);
+    } catch (error) {
+      warn(
+        `the volume ${id} in the namespace ${INGRESS} stays until the next run of this command: ${oneLine(errorMessage(error))}`,
+      );
+    }
+  }
+}
+
+/**
+ * Stores what the Traefik that has ordered so far keeps in its file. The controller reads the same file, but not on another
+ * node, nor if a container has written it as root.
+ */
+export async function takeOverStorage(
+  { client, report }: Session,
+  id: string,
+  { server, controller }: IngressSettings,
+): Promise<void> {
+  const authority = authorityOf(server);
+  try {
+    const file = controller === undefined ? SHARED_STORAGE : issuerStorage(authority, id);
+    const output = execIn({ client, report: () => undefined }, { id, task: PROXY_TASK, words: ['cat', file] });
+    const text = String(await readBody(output, MAX_STORAGE_BYTES));
+    const key = parseAcmeAccount(text, server, controller && authority);
+    if (key !== undefined) await storeAccount(client, accountPath(authority), key);
+    // A controller has stored the certificates already.
+    if (controller === undefined)
+      for (const each of parseAcmeStorage(text, server) ?? []) await storeCertificate(client, each);
+  } catch (error) {
+    const message = `the ingress may have to ${controller === undefined ? 'order its certificates again, because they' : 'register another ACME account, because the present one'} could not be copied: ${oneLine(errorMessage(error))}`;
+    report({ type: 'warning', message });
+  }
+}

@@ -1,0 +1,63 @@
+import type { ApiClient, Job } from '@steppe/api';
+import { isRefusal, unlessMissing } from '@steppe/api/internal';
+import { termsOf } from '@steppe/domain/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { isDeepStrictEqual } from 'node:util';
+import { registerJob, requireRoom } from '../apply/register-job.js';
+import { ingressText, policyText, type IngressPlacement } from './ingress-job.js';
+import type { IngressSession } from './ingress-session.js';
+import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-settings.js';
+
+/** Writes the policy and the job of the ingress. @returns whether the change has succeeded */
+export async function runIngress(
+  { client, follow }: IngressSession,
+  earlier: Job | undefined,
+  settings: IngressSettings,
+  placement: IngressPlacement,
+): Promise<boolean> {
+  const autoRevert = placement.autoRevert && (await isSafeToRevert(client, settings));
+  const job = ingressText(settings, { ...placement, autoRevert });
+  await requireRoom(client, job);
+  const policy = {
+    Name: INGRESS,
+    Rules: policyText(settings.namespaces, settings.controller !== undefined),
+    JobACL: { Namespace: INGRESS, JobID: INGRESS },
+  };
+  await withErrorPrefix('Error applying the policy: ', () =>
+    unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name: INGRESS }, policy)),
+  );
+  const { EvalID } = await registerJob(client, job, earlier?.JobModifyIndex ?? 0);
+  return follow(EvalID, 'run');
+}
+
+/** Deletes the policy first, so that no permission outlasts a failure. The volume and the certificates stay. */
+export async function stopIngress({ client, follow }: IngressSession, job: Job | undefined): Promise<void> {
+  await unlessWithoutAcl(client.delete('/v1/acl/policy/{name}', { name: INGRESS }));
+  if (job !== undefined) await follow((await client.delete('/v1/job/{id}', INGRESS_JOB)).EvalID, 'stop');
+}
+
+/** A rollback must not bring back a namespace, a grant or trust that was removed, nor a canary, for which the ports are taken. */
+async function isSafeToRevert(
+  client: ApiClient,
+  { namespaces, grants = [], terms = [] }: IngressSettings,
+): Promise<boolean> {
+  const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', INGRESS_JOB)))?.Versions ?? [];
+  // The newest version may still become stable.
+  const targets = [versions[0], versions.find(({ Stable, Stop }) => Stable && !Stop)];
+  return targets.every((job) => {
+    const old = ingressSettingsOf(job);
+    return (
+      servedBy(job).every((name) => namespaces.includes(name)) &&
+      (old?.grants ?? []).every((grant) => grants.some((each) => isDeepStrictEqual(each, grant))) &&
+      (old?.terms ?? []).every(({ namespace, trust = [] }) =>
+        trust.every((each) => termsOf(terms, namespace).trust.includes(each)),
+      ) &&
+      !job?.TaskGroups?.[0]?.Update?.Canary
+    );
+  });
+}
+
+const unlessWithoutAcl = (request: Promise<unknown>): Promise<unknown> =>
+  request.catch((error: unknown) => {
+    if (!isRefusal(error, 'ACL_DISABLED')) throw error;
+  });

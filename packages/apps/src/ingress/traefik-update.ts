@@ -1,0 +1,129 @@
+// Finds out which Traefik runs, and tries another before it replaces one that works.
+import type { ApiClient } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { readBody } from '@steppe/runtime/http/internal';
+import { raceDeadline } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
+import { execIn } from '#workstation';
+import { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
+import { planJob, registerJob } from '../apply/register-job.js';
+import { appError } from '../errors.js';
+import { PROXY_TASK, TRIAL_JOB, trialText } from './ingress-job.js';
+import type { IngressSession } from './ingress-session.js';
+import type { IngressSettings } from './ingress-settings.js';
+import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
+
+/** The default of 0.4.0 and 0.5.0. */
+const EARLIER_IMAGE = 'docker.io/library/traefik:v3.7';
+const ASK_MS = 30_000;
+const MAX_VERSION_BYTES = 64 * 1_024;
+
+interface Target {
+  readonly nodeId: string;
+  /** The allocation that serves now. */
+  readonly runningId: string | undefined;
+}
+
+/** Tries the Traefik that the node would start now. @returns settings that restart the ingress, unless it runs that already */
+export async function updateTraefik(
+  session: IngressSession,
+  settings: IngressSettings,
+  { nodeId, runningId }: Target,
+): Promise<IngressSettings> {
+  const { client, report } = session;
+  const running =
+    runningId === undefined
+      ? ''
+      : await raceDeadline({ clock: new SystemClock(), timeoutMs: ASK_MS }, (signal) =>
+          askRunningTraefik(client, runningId, signal),
+        ).catch(() => '');
+  const chosen = raiseImage(settings, versionIn(running) ?? settings.version);
+  const tried = await tryProgram(session, chosen, { nodeId, pullsAgain: true });
+  if (tried === undefined)
+    throw appError(
+      'APP_NO_ROOM',
+      'The ingress stays as it is, because its node has no room to try Traefik, which takes 128 MiB.',
+    );
+  const version = versionIn(tried);
+  const isSame = version !== undefined && tried.trim() === running.trim();
+  if (version !== undefined)
+    report({ type: 'progress', message: `The ingress ${isSame ? 'already runs' : 'will run'} Traefik ${version}` });
+  const safe = version && replacementFor(version);
+  if (safe)
+    report({ type: 'warning', message: `Traefik ${version} has known security holes. ${installAdvice(chosen, safe)}` });
+  return { ...chosen, version, ...(!isSame && { updates: (settings.updates ?? 0) + 1 }) };
+}
+
+/** An image that the user has chosen stays, and so does one that is newer than the default of this release. */
+function raiseImage(settings: IngressSettings, version: string | undefined): IngressSettings {
+  if (!followsDefault(settings) || (version !== undefined && isOlder(SAFE_TRAEFIK[0], version))) return settings;
+  return { ...settings, source: DEFAULT_IMAGE, isDefaultImage: true };
+}
+
+const followsDefault = ({ driver, source, isDefaultImage }: IngressSettings): boolean =>
+  driver !== 'exec' && (isDefaultImage ?? source === EARLIER_IMAGE);
+
+/** How to get to a release. */
+export function installAdvice(settings: IngressSettings, release: string): string {
+  // Without a namespace, the command would add `default`.
+  const command = `steppe ingress enable -namespace=${settings.namespaces[0] ?? 'NAME'} -update`;
+  if (settings.driver === 'exec')
+    return `Replace ${settings.source} on the node of the ingress with ${release} or later, and run \`${command}\`.`;
+  return followsDefault(settings)
+    ? `Run \`${command}\`.`
+    : `Run \`${command}\`, with -image if the tag of ${settings.source} does not lead to ${release} or later.`;
+}
+
+/**
+ * Runs another program or image once.
+ * @returns what it prints about its version; `undefined` if the node has no room
+ * @throws APP_REFUSED if it fails
+ */
+export async function tryProgram(
+  session: IngressSession,
+  settings: IngressSettings,
+  { nodeId, pullsAgain }: { readonly nodeId: string; readonly pullsAgain: boolean },
+): Promise<string | undefined> {
+  const { client, report } = session;
+  const job = trialText(settings, nodeId, pullsAgain);
+  const purge = (): Promise<unknown> => client.delete('/v1/job/{id}', { id: TRIAL_JOB, purge: true });
+  await purge();
+  if (Object.keys((await planJob(client, job)).FailedTGAllocs ?? {}).length > 0) return undefined;
+  report({ type: 'progress', message: `Trying ${oneLine(settings.source)}` });
+  const { JobModifyIndex } = await registerJob(client, job, 0);
+  const trial = await awaitAllocation(session, TRIAL_JOB, (all) =>
+    all.find((each) => each.CreateIndex >= JobModifyIndex && hasEnded(each)),
+  );
+  const { ID: id, ClientStatus, TaskStates } = trial;
+  const output = await client
+    .download('/v1/client/fs/logs/{id}', { id, task: PROXY_TASK, type: 'stdout', plain: true })
+    .then(({ body }) => readBody(body, MAX_VERSION_BYTES))
+    .catch(() => '');
+  await purge();
+  if (ClientStatus === 'complete') return String(output);
+  const event = TaskStates?.[PROXY_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));
+  throw appError(
+    'APP_REFUSED',
+    oneLine(
+      `The ingress stays as it is, because \`${settings.source} version\` has failed on its node: ${event?.DisplayMessage ?? ClientStatus}`,
+    ),
+  );
+}
+
+/**
+ * The file may have been replaced since the start, so this asks the program of the process. It must have the mounts of the
+ * task, because a node can let tasks see the processes of others.
+ */
+const SCRIPT = String.raw`for p in /proc/[0-9]*; do
+  [ $p/ns/mnt -ef /proc/self/ns/mnt ] || continue
+  case $(tr '\0' '\n' <$p/cmdline | sed -n 2p) in --global.*) exec $p/exe version; esac
+done
+echo 'the task has no process of Traefik' >&2; exit 1`;
+
+/** The output of `traefik version` for the proxy that runs in an allocation. It needs the capability `alloc-exec`. */
+export async function askRunningTraefik(client: ApiClient, id: string, signal: AbortSignal): Promise<string> {
+  const session = { client, report: () => undefined, signal };
+  return String(
+    await readBody(execIn(session, { id, task: PROXY_TASK, words: ['sh', '-c', SCRIPT] }), MAX_VERSION_BYTES),
+  );
+}
