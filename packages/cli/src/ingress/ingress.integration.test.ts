@@ -4,12 +4,13 @@ import { INGRESS_DEFAULTS, ingressSettingsOf } from '@steppe/apps/internal';
 import { X509Certificate } from 'node:crypto';
 import { rootCertificates } from 'node:tls';
 import { jsonField } from '../shared/json-field.js';
-import { startScriptedAgent, type Script } from '../testing/scripted-agent.js';
+import { startScriptedAgent, type Script, type SeenRequest } from '../testing/scripted-agent.js';
 
 const DEFAULTS = { namespaces: ['default'], driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
 const VOLUME = { ID: 'v', Name: 'certificates', NodeID: 'aa', PluginID: 'mkdir' };
 const POLICY = '/v1/acl/policy/steppe-ingress';
 const JOB = '/v1/job/steppe-ingress';
+const SPARE = '/v1/volume/host/v';
 const CREATE = 'PUT /v1/volume/host/create';
 
 const fails =
@@ -81,12 +82,14 @@ async function run(command: string, flags: readonly string[], Versions = [versio
   const registered = bodies['PUT /v1/jobs'];
   const job = jsonField(registered, 'Job') as Job | undefined;
   // Each request is for the namespace of the ingress, and none purges or forces anything.
-  for (const { query } of writes)
+  const isExempt = (path: string) => path.startsWith('/v1/upload/') || (path === SPARE && `DELETE ${SPARE}` in script);
+  for (const { query } of writes.filter(({ path }) => !isExempt(path)))
     expect({ purge: 'false', ...query }).toEqual({ purge: 'false', namespace: 'steppe-ingress' });
   return {
     ...result,
     bodies,
     writes: Object.keys(bodies),
+    deletions: writes.filter(({ method }) => method === 'DELETE'),
     registered,
     group: job?.TaskGroups?.[0],
     settings: ingressSettingsOf(job),
@@ -105,6 +108,16 @@ const policyText = (names: readonly string[]): string =>
 
 const BOTH = ['default', 'other'];
 const UNSTABLE = { Stable: false };
+const CONTROLLER = { controller: { source: 'upload::x', module: 'main.mjs', isIssuer: true } };
+const RUNNING = {
+  [`GET ${JOB}/allocations`]: [{ ID: 'r', NodeID: 'aa', ClientStatus: 'running', DesiredStatus: 'run' }],
+};
+const SUCCEEDS = { 'PUT /v1/jobs': { EvalID: '' } };
+const withGroup = (fields: object) => ({ Stable: true, TaskGroups: [{ ...mounting().TaskGroups[0], ...fields }] });
+const grant = (namespace: string, app = '', domain = 'a.example.com') => ({ domain, namespace, app });
+const trusting = (...names: readonly string[]) => ({
+  terms: names.map((namespace) => ({ namespace, trust: ['all'] })),
+});
 
 // Each command is for the namespace `default`, and the newest version comes first.
 test.each([
@@ -119,6 +132,16 @@ test.each([
     code: 0,
     registered: { Job: { TaskGroups: [{ Update: { AutoRevert } }] } },
   });
+});
+
+test.each([
+  ['the same rights', true, [], version(BOTH, undefined, { grants: [grant('other')], ...trusting('default') })],
+  ['a withdrawn grant', false, [], version(BOTH, undefined, { grants: [grant('default')] })],
+  ['withdrawn trust', false, ['-trust=forwardauth'], version(BOTH, undefined, trusting('default'))],
+  ['a canary', false, [], version(BOTH, withGroup({ Update: { Canary: 1 } }))],
+])('a change may be rolled back to a version with %s: %s', async (_, AutoRevert, flags, stable) => {
+  const newest = version(BOTH, UNSTABLE, { grants: [grant('other')], ...(flags.length === 0 && trusting('default')) });
+  expect((await run('enable', ['-detach', ...flags], [newest, stable])).group?.Update).toMatchObject({ AutoRevert });
 });
 
 test('ingress enable claims no success that it has not seen', async () => {
@@ -209,6 +232,63 @@ describe('ingress enable', () => {
     );
     const Volume = { NodeID: 'bb', Name: group?.Volumes?.['certificates']?.Source };
     expect([settings, bodies[CREATE], group?.Update]).toMatchObject([earlier, { Volume }, { AutoRevert: false }]);
+  });
+
+  test.each([
+    ['deletes the old volume', [], SUCCEEDS, ['false']],
+    ['forces that on a lost node', [], { ...SUCCEEDS, ...nodeWith({ Status: 'down' }) }, ['true']],
+    ['keeps it after a failure', [], {}, []],
+    ['keeps it with -detach', ['-detach'], SUCCEEDS, []],
+    ['keeps it if the ingress stays', ['-node=aa'], SUCCEEDS, []],
+  ])('a move %s', async (_, flags, script, forced) => {
+    const { deletions } = await run('enable', ['-node=bb', ...flags], undefined, {
+      ...script,
+      [`DELETE ${SPARE}`]: {},
+    });
+    expect(deletions.map(({ query }) => query['force'] ?? 'false')).toEqual(forced);
+  });
+
+  test('moves a running ingress with a canary, and then stores a version without one', async () => {
+    const canaries: unknown[] = [];
+    const register: Script[string] = ({ body }: SeenRequest) => {
+      canaries.push((jsonField(body, 'Job') as Job).TaskGroups?.[0]?.Update?.Canary ?? 0);
+      return { body: { EvalID: '' } };
+    };
+    await run('enable', ['-node=bb'], undefined, { ...RUNNING, 'PUT /v1/jobs': register, [`DELETE ${SPARE}`]: {} });
+    expect(canaries).toEqual([1, 0]);
+  });
+
+  test('gives a namespace its share and trust, and forgets those of namespaces that have left', async () => {
+    const termsAfter = async (...flags: string[]) =>
+      (
+        await run(
+          'enable',
+          ['-detach', ...flags],
+          [version(['other'], {}, trusting('default', 'other', 'gone'))],
+          granting(['other']),
+        )
+      ).settings?.terms;
+    const { terms } = trusting('other');
+    expect(await termsAfter()).toEqual(terms);
+    expect(
+      await termsAfter('-max-routes=1', '-max-tags-kib=2', '-max-domains=3', '-max-orders=4', '-trust=None'),
+    ).toEqual([...terms, { namespace: 'default', routes: 1, tagsKib: 2, domains: 3, orders: 4, trust: [] }]);
+  });
+
+  test.each([
+    ['a new proxy', [], [], 1_536],
+    ['a running one', [], [version(BOTH, withGroup({ Tasks: [{ Resources: { MemoryMB: 700 } }] }), CONTROLLER)], 700],
+    ['one with -memory', ['-memory=128'], [], 128],
+  ])('chooses the memory of %s', async (_, flags, Versions, MemoryMB) => {
+    const { group } = await run('enable', ['-detach', ...flags], Versions, {
+      ...RUNNING,
+      ...nodeWith({
+        NodeResources: { Memory: { MemoryMB: 16_000 } },
+        Attributes: { 'driver.node.isolation': 'sandbox' },
+      }),
+      ...(Versions[0] && { '*': {} }),
+    });
+    expect(group?.Tasks?.[0]?.Resources).toMatchObject({ MemoryMB });
   });
 
   test('takes less memory on a small node, and says so', async () => {
@@ -320,6 +400,8 @@ describe('ingress enable', () => {
     ['-image=a', 'runs no containers'],
     ['-node=cc', 'Pass -node with another'],
     ['-memory=64', 'at least 128'],
+    ['-max-orders=0', 'at least 1'],
+    ['-trust=all,none', 'or only none'],
     ['-read-timeout=90', 'duration'],
     ['-trusted-proxies=10.0.0.0/33', 'takes IP addresses'],
     ['-node=ee', 'No node(s)'],
@@ -379,6 +461,15 @@ describe('ingress disable', () => {
     expect(JSON.stringify(group).includes('encodeQuerySemicolons')).toBe(!tasks.includes('issuer'));
   });
 
+  test('keeps the memory, and lets a controller write only certificates', async () => {
+    const Tasks = [{ Resources: { MemoryMB: 700 } }];
+    const { group, rules } = await run('disable', ['-detach'], [version(BOTH, withGroup({ Tasks }), CONTROLLER)]);
+    expect(group?.Tasks?.[0]).toMatchObject(Tasks[0] ?? {});
+    expect(String(rules).replaceAll(/\s+/g, ' ')).toBe(
+      'namespace "other" { capabilities = ["read-job"] } namespace "steppe-ingress" { variables { path "certificates/*" { capabilities = ["list","read","write","destroy"] } } } node { policy = "read" } ',
+    );
+  });
+
   test('refuses a namespace that is not served', async () => {
     expect(await run('disable', ['-namespace=third'])).toMatchObject(refusal('No ingress serves'));
     expect(await run('disable', [], [])).toMatchObject(refusal('No ingress serves'));
@@ -396,6 +487,35 @@ describe('ingress disable', () => {
     const after = (reply: Script[string]) => run('disable', ['-detach'], undefined, { [`DELETE ${POLICY}`]: reply });
     expect(await after(fails(403))).toMatchObject(refusal('refused', [`DELETE ${POLICY}`]));
     expect(await after(fails(400, 'ACL support disabled'))).toMatchObject({ code: 0, writes: STOP });
+  });
+});
+
+describe('ingress allow', () => {
+  const [OWNER, GUEST, ELSEWHERE] = [grant('other', 'blog'), grant('third'), grant('default', '', 'b.example.com')];
+  const allow = (flags: string, grants: readonly object[], settings: object = CONTROLLER, state = {}) =>
+    run('allow', ['-detach', ...flags.split(' ')], [version(BOTH, state, { ...settings, grants })]);
+
+  test.each([
+    ['A.example.com.', [OWNER, GUEST, ELSEWHERE, grant('default')]],
+    ['-app=shop a.example.com', [GUEST, ELSEWHERE, grant('default', 'shop')]],
+    ['-remove a.example.com', [OWNER, GUEST, ELSEWHERE]],
+    ['-remove -namespace=third a.example.com', [OWNER, ELSEWHERE, grant('default')]],
+  ])('%s changes only the grants that it must', async (flags, grants) => {
+    expect(await allow(flags, [OWNER, GUEST, ELSEWHERE, grant('default')])).toMatchObject({
+      settings: { grants, namespaces: BOTH },
+      rules: expect.not.stringContaining('third'),
+    });
+  });
+
+  test.each([
+    ['*.example.com', 'Name a domain', CONTROLLER, {}],
+    ['-remove', 'Name a domain', CONTROLLER, {}],
+    ['-remove a.example.com', 'has no permission', CONTROLLER, {}],
+    ['-namespace=third a.example.com', 'No ingress with a controller', CONTROLLER, {}],
+    ['a.example.com', 'No ingress with a controller', {}, {}],
+    ['-remove -namespace=other a.example.com', 'No ingress with a controller', CONTROLLER, { Stop: true }],
+  ])('refuses %s with "%s"', async (flags, text, settings, state) => {
+    expect(await allow(flags, [OWNER], settings, state)).toMatchObject(refusal(text));
   });
 });
 
@@ -419,6 +539,11 @@ describe.each([
     expect(
       await run(command, ['-detach'], [version([...BOTH, '*'])], { [`GET ${POLICY}`]: off, [`PUT ${POLICY}`]: off }),
     ).toMatchObject({ code: 0, settings: { namespaces } });
+  });
+
+  test('does not trust a job that has never mounted a volume of the ingress', async () => {
+    const job = version(BOTH, mounting({ Source: 'own' }));
+    expect(await run(command, ['-detach'], [job], volumes())).toMatchObject(refusal('not trusted'));
   });
 
   test.each([{ Source: 'own' }, { ReadOnly: true }, { Type: 'csi' }, { PerAlloc: true }])(
