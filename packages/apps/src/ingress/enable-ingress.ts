@@ -7,7 +7,7 @@ import { registerJob } from '../apply/register-job.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { listController } from './controller-files.js';
-import { ingressText, type IngressPlacement } from './ingress-job.js';
+import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
@@ -157,7 +157,7 @@ async function removeCanary(client: ApiClient, settings: IngressSettings, placem
   const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
   await registerJob(
     client,
-    ingressText(settings, { ...placement, hasCanary: false, autoRevert: false }),
+    ingressJob(settings, { ...placement, hasCanary: false, autoRevert: false }),
     JobModifyIndex,
   );
 }

@@ -1,5 +1,8 @@
+import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
 import { INGRESS_META } from '@steppe/domain/internal';
+import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
+import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
 import { CERTIFICATES, hasIssuerTask, INGRESS, type IngressSettings } from './ingress-settings.js';
 import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
 import { issuerArguments, proxyArguments } from './traefik-arguments.js';
@@ -7,10 +10,23 @@ import { issuerArguments, proxyArguments } from './traefik-arguments.js';
 export const PROXY_TASK = 'traefik';
 export const ISSUER_TASK = 'issuer';
 export const CONTROLLER_TASK = 'controller';
-const MOUNT = block('volume_mount', attributes({ volume: CERTIFICATES, destination: VOLUME_DIRECTORY }));
-const IDENTITY = block('identity', attributes({ env: true }));
+export const TRIAL_JOB = `${INGRESS}-trial`;
+
+const MOUNTS = [{ Volume: CERTIFICATES, Destination: VOLUME_DIRECTORY }];
+const seconds = (count: number): number => nanoseconds(count * 1_000);
 /** The proxy serves without the other tasks, so their failures must not end it. */
-const RESTART_FOR_EVER = block('restart', attributes({ mode: 'delay', attempts: 5, interval: '30s', delay: '1s' }));
+const RESTART_FOR_EVER = { Mode: 'delay', Attempts: 5, Interval: seconds(30), Delay: seconds(1) } as const;
+
+const STYLE: SourceStyle = {
+  comments: {
+    [`${INGRESS_META}=`]: 'The tasks do not see the settings, so a change of the namespaces does not restart them.',
+    ShutdownDelay: 'After a move, time for the private names to follow.',
+    User: '',
+  },
+  implied: ['Operand'],
+  inMinutes: ['interval', 'max_delay', 'healthy_deadline'],
+  objects: [],
+};
 
 /** Reading services needs `read-job`. The controller also reads the addresses of nodes, and stores certificates. */
 export function policyText(namespaces: readonly string[], hasController = false): string {
@@ -39,164 +55,131 @@ export interface IngressPlacement {
   readonly hasCanary: boolean;
 }
 
-export function ingressText(settings: IngressSettings, placement: IngressPlacement): string {
-  const { nodeId, volume, memory, autoRevert, hasCanary } = placement;
-  const { controller, ca, email, server } = settings;
-  const hasIssuer = hasIssuerTask(settings);
-  const template = ca === '' ? '' : block('template', attributes({ destination: ACME_CA_FILE, data: ca }));
-  const times = { interval: '2s', timeout: '5s' };
-  const ports = {
-    http: 80,
-    https: 443,
-    ...(controller && { private: PRIVATE_PORT }),
-    ...(hasIssuer && { issuer: undefined }),
-  };
-  const group = named(
-    'group',
-    'proxy',
-    `# The tasks do not see the settings, so a change of the namespaces does not restart them.\n${block('meta', attributes({ [INGRESS_META]: '' }))}`,
-    block(
-      'update',
-      attributes({
-        min_healthy_time: '3s',
-        healthy_deadline: '3m',
-        progress_deadline: '0s',
-        auto_revert: autoRevert,
-        ...(hasCanary && { canary: 1, auto_promote: true }),
-      }),
-    ),
-    `# After a move, time for the private names to follow.\nshutdown_delay = "4s"`,
-    block('restart', attributes({ attempts: 2, interval: '1m', delay: '1s' })),
-    block('reschedule', attributes({ delay: '5s', max_delay: '1m' })),
-    block(
-      'network',
-      ...Object.entries(ports).map(([label, port]) => named('port', label, attributes({ static: port }))),
-    ),
-    block(
-      'service',
-      attributes({ name: INGRESS, provider: 'nomad', port: 'https' }),
-      controller === undefined
-        ? block('check', attributes({ type: 'tcp', ...times }))
-        : block(
-            'check',
-            attributes({ type: 'http', port: 'private', path: '/', task: PROXY_TASK, ...times }),
-            block('header', attributes({ Host: [READY_HOST] })),
-          ),
-    ),
-    named(
-      'volume',
-      CERTIFICATES,
-      attributes({
-        type: 'host',
-        source: volume,
-        access_mode: 'single-node-multi-writer',
-        attachment_mode: 'file-system',
-      }),
-    ),
-    named(
-      'task',
-      PROXY_TASK,
-      ...traefikText(settings, proxyArguments(settings), { cpu: 200, memory }),
-      ...(controller === undefined ? [IDENTITY, template] : []),
-    ),
-    ...(controller === undefined
-      ? []
-      : [
-          hasIssuer ? issuerText(settings, template) : '',
-          named(
-            'task',
-            CONTROLLER_TASK,
-            ...programText(controller, 'run', hasIssuer ? 192 : 320),
-            lifecycle('prestart', true),
-            RESTART_FOR_EVER,
-            IDENTITY,
-            block('env', attributes({ ACME_SERVER: server, ACME_EMAIL: hasIssuer ? undefined : email })),
-            hasIssuer ? '' : template,
-          ),
-          named('task', 'wait', ...programText(controller, 'wait', 96), lifecycle('prestart', false)),
-        ]),
-  );
-  return `${named(
-    'job',
-    INGRESS,
-    attributes({ namespace: INGRESS, priority: 80, node_pool: 'all' }),
-    block('meta', attributes({ [INGRESS_META]: JSON.stringify(settings) })),
-    onNode(nodeId),
-    group,
-  )}\n`;
-}
-
-const issuerText = (settings: IngressSettings, template: string): string =>
-  named(
-    'task',
-    ISSUER_TASK,
-    // The controller reads its file, and runs as this user.
-    settings.driver === 'exec' ? '' : attributes({ user: '65534' }),
-    ...traefikText(settings, issuerArguments(settings), { cpu: 50, memory: 128 }),
-    lifecycle('poststart', true),
-    RESTART_FOR_EVER,
-    template,
-  );
-
-export const TRIAL_JOB = `${INGRESS}-trial`;
+export const ingressJob = (settings: IngressSettings, placement: IngressPlacement): JobContent =>
+  contentOf(INGRESS, placement.nodeId, proxyGroup(settings, placement), {
+    Priority: 80,
+    NodePool: 'all',
+    Meta: { [INGRESS_META]: JSON.stringify(settings) },
+  });
 
 /** A job that only prints the version of Traefik. It also pulls the image, if the node lacks it or `pullsAgain` is set. */
-export function trialText({ driver, source }: IngressSettings, nodeId: string, pullsAgain: boolean): string {
-  const task = named(
-    'task',
-    PROXY_TASK,
-    attributes({ driver }),
-    configText({ driver, source }, ['version'], pullsAgain ? { force_pull: true } : {}),
-    block('resources', attributes({ cpu: 50, memory: 128 })),
-  );
-  const once = ['restart', 'reschedule'].map((name) => block(name, attributes({ attempts: 0 })));
-  return `${named('job', TRIAL_JOB, attributes({ namespace: INGRESS, type: 'batch', node_pool: 'all' }), onNode(nodeId), named('group', 'proxy', ...once, task))}\n`;
+export function trialJob(settings: IngressSettings, nodeId: string, pullsAgain: boolean): JobContent {
+  const task = {
+    Name: PROXY_TASK,
+    Driver: settings.driver,
+    Config: traefikConfig(settings, ['version'], pullsAgain ? { force_pull: true } : {}),
+    Resources: { CPU: 50, MemoryMB: 128 },
+  };
+  const group = { RestartPolicy: { Attempts: 0 }, ReschedulePolicy: { Attempts: 0 }, Tasks: [task] };
+  return contentOf(TRIAL_JOB, nodeId, group, { Type: 'batch', NodePool: 'all' });
 }
 
-const onNode = (id: string): string => block('constraint', attributes({ attribute: '${node.unique.id}', value: id }));
+function contentOf(id: string, nodeId: string, group: TaskGroupInput, fields: JobInput): JobContent {
+  const Constraints = [{ LTarget: '${node.unique.id}', Operand: '=', RTarget: nodeId }];
+  const TaskGroups = [{ Name: 'proxy', ...group }];
+  return withSource(composed({ ID: id, Name: id, Namespace: INGRESS, ...fields, Constraints, TaskGroups }), STYLE);
+}
 
-const configText = (
-  { driver, source }: Pick<IngressSettings, 'driver' | 'source'>,
+function proxyGroup(
+  settings: IngressSettings,
+  { volume, memory, autoRevert, hasCanary }: IngressPlacement,
+): TaskGroupInput {
+  const { controller } = settings;
+  const ports = Object.entries({ http: 80, https: 443, ...(controller && { private: PRIVATE_PORT }) });
+  const times = { Interval: seconds(2), Timeout: seconds(5) };
+  const check = controller
+    ? { Type: 'http', PortLabel: 'private', Path: '/', TaskName: PROXY_TASK, ...times, Header: { Host: [READY_HOST] } }
+    : { Type: 'tcp', ...times };
+  return {
+    Meta: { [INGRESS_META]: '' },
+    Update: {
+      MinHealthyTime: seconds(3),
+      HealthyDeadline: seconds(180),
+      ProgressDeadline: 0,
+      AutoRevert: autoRevert,
+      ...(hasCanary && { Canary: 1, AutoPromote: true }),
+    },
+    ShutdownDelay: seconds(4),
+    RestartPolicy: { Attempts: 2, Interval: seconds(60), Delay: seconds(1) },
+    ReschedulePolicy: { Delay: seconds(5), MaxDelay: seconds(60) },
+    Networks: [
+      {
+        ReservedPorts: ports.map(([Label, Value]) => ({ Label, Value })),
+        DynamicPorts: hasIssuerTask(settings) ? [{ Label: 'issuer' }] : null,
+      },
+    ],
+    Services: [{ Name: INGRESS, Provider: 'nomad', PortLabel: 'https', Checks: [check] }],
+    Volumes: { [CERTIFICATES]: { Name: CERTIFICATES, Type: 'host', Source: volume, ...VOLUME_ACCESS } },
+    Tasks: tasksOf(settings, memory),
+  };
+}
+
+function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[] {
+  const { controller, ca, email, server } = settings;
+  // The task that orders certificates gets these.
+  const Templates = ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }];
+  const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings), 200, memory) };
+  if (controller === undefined) return [{ ...proxy, Identity: { Env: true }, Templates }];
+  const hasIssuer = hasIssuerTask(settings);
+  const issuer: TaskInput = {
+    Name: ISSUER_TASK,
+    // The controller reads its file, and runs as this user.
+    ...(settings.driver !== 'exec' && { User: '65534' }),
+    ...traefikFields(settings, issuerArguments(settings), 50, 128),
+    Lifecycle: { Hook: 'poststart', Sidecar: true },
+    RestartPolicy: RESTART_FOR_EVER,
+    Templates,
+  };
+  return [
+    proxy,
+    ...(hasIssuer ? [issuer] : []),
+    {
+      Name: CONTROLLER_TASK,
+      ...programFields(controller, 'run', hasIssuer ? 192 : 320),
+      RestartPolicy: RESTART_FOR_EVER,
+      Identity: { Env: true },
+      Env: { ACME_SERVER: server, ...(!hasIssuer && { ACME_EMAIL: email }) },
+      Templates: hasIssuer ? null : Templates,
+    },
+    { Name: 'wait', ...programFields(controller, 'wait', 96) },
+  ];
+}
+
+const traefikConfig = (
+  { driver, source }: IngressSettings,
   args: readonly string[],
-  ofImage: object = {},
-): string =>
-  block(
-    'config',
-    attributes(
-      driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args, ...ofImage },
-    ),
-  );
+  ofImage = {},
+): Record<string, unknown> =>
+  driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args, ...ofImage };
 
-const lifecycle = (hook: string, sidecar: boolean): string => block('lifecycle', attributes({ hook, sidecar }));
-
-const traefikText = (
-  { driver, source, updates }: IngressSettings,
+const traefikFields = (
+  settings: IngressSettings,
   args: readonly string[],
-  resources: Readonly<Record<'cpu' | 'memory', number>>,
-): readonly string[] => [
+  CPU: number,
+  MemoryMB: number,
+): TaskInput => ({
+  Driver: settings.driver,
   // Traefik gives open requests 10 seconds.
-  attributes({ driver, kill_timeout: '15s' }),
-  configText({ driver, source }, args),
+  KillTimeout: seconds(15),
+  Config: traefikConfig(settings, args),
   // Without a limit, Go lets its heap grow to twice what is in use. A changed variable replaces the allocation.
-  block(
-    'env',
-    attributes({ GOMEMLIMIT: `${Math.floor(resources.memory * 0.85)}MiB`, STEPPE_UPDATES: updates?.toString() }),
-  ),
-  MOUNT,
-  block('resources', attributes(resources)),
-];
+  Env: {
+    GOMEMLIMIT: `${Math.floor(MemoryMB * 0.85)}MiB`,
+    ...(settings.updates !== undefined && { STEPPE_UPDATES: `${settings.updates}` }),
+  },
+  VolumeMounts: MOUNTS,
+  Resources: { CPU, MemoryMB },
+});
 
-const programText = (
+const programFields = (
   { source, module }: NonNullable<IngressSettings['controller']>,
-  role: string,
-  memory: number,
-): readonly string[] => [
-  attributes({ driver: 'node' }),
-  block(
-    'config',
-    attributes({ isolation: 'sandbox', module: `local/program/${module}`, args: [role], heartbeat: '1m' }),
-  ),
-  block('artifact', attributes({ source, destination: 'local/program' })),
-  MOUNT,
-  block('resources', attributes({ cpu: 100, memory })),
-];
+  role: 'run' | 'wait',
+  MemoryMB: number,
+): TaskInput => ({
+  Driver: 'node',
+  Config: { isolation: 'sandbox', module: `local/program/${module}`, args: [role], heartbeat: '1m' },
+  Artifacts: [{ GetterSource: source, RelativeDest: 'local/program' }],
+  VolumeMounts: MOUNTS,
+  Resources: { CPU: 100, MemoryMB },
+  Lifecycle: { Hook: 'prestart', Sidecar: role === 'run' },
+});

@@ -5,7 +5,7 @@ import { watchUntil } from '#workstation';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { planJob } from '../apply/register-job.js';
 import { appError } from '../errors.js';
-import { ingressText, type IngressPlacement } from './ingress-job.js';
+import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import type { IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
 import { DEFAULT_MEMORY, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
@@ -75,7 +75,7 @@ export async function fitMemory(
   placement: IngressPlacement,
 ): Promise<IngressPlacement> {
   if (placement.memory <= LEAST_MEMORY) return placement;
-  const { FailedTGAllocs, Annotations } = await planJob(client, ingressText(settings, placement));
+  const { FailedTGAllocs, Annotations } = await planJob(client, ingressJob(settings, placement).Job);
   const isShort = Object.values(FailedTGAllocs ?? {}).some(
     (each) => each?.DimensionExhausted?.['memory'] !== undefined,
   );

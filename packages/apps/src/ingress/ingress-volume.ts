@@ -32,7 +32,7 @@ export async function ensureVolume(client: ApiClient, { volume, all }: Place, no
   // All namespaces share the names of a node's volumes, and each node with a volume of its name keeps room for the ingress.
   const isFree = all.length === 0 && node.HostVolumes?.[CERTIFICATES] === undefined;
   const name = isFree ? CERTIFICATES : `${CERTIFICATES}-${randomUUID().slice(0, 8)}`;
-  await createVolume(client, { name, requirements: [], nodeId: node.ID });
+  await createVolume(client, { name, constraints: [], nodeId: node.ID });
   return name;
 }
 

@@ -4,7 +4,7 @@ import { termsOf } from '@steppe/domain/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { registerJob, requireRoom } from '../apply/register-job.js';
-import { ingressText, policyText, type IngressPlacement } from './ingress-job.js';
+import { ingressJob, policyText, type IngressPlacement } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-settings.js';
 
@@ -16,8 +16,8 @@ export async function runIngress(
   placement: IngressPlacement,
 ): Promise<boolean> {
   const autoRevert = placement.autoRevert && (await isSafeToRevert(client, settings));
-  const job = ingressText(settings, { ...placement, autoRevert });
-  await requireRoom(client, job);
+  const job = ingressJob(settings, { ...placement, autoRevert });
+  await requireRoom(client, job.Job, '-canary=false');
   const policy = {
     Name: INGRESS,
     Rules: policyText(settings.namespaces, settings.controller !== undefined),

@@ -8,7 +8,7 @@ import { execIn } from '#workstation';
 import { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 import { planJob, registerJob } from '../apply/register-job.js';
 import { appError } from '../errors.js';
-import { PROXY_TASK, TRIAL_JOB, trialText } from './ingress-job.js';
+import { PROXY_TASK, TRIAL_JOB, trialJob } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import type { IngressSettings } from './ingress-settings.js';
 import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
@@ -85,10 +85,10 @@ export async function tryProgram(
   { nodeId, pullsAgain }: { readonly nodeId: string; readonly pullsAgain: boolean },
 ): Promise<string | undefined> {
   const { client, report } = session;
-  const job = trialText(settings, nodeId, pullsAgain);
+  const job = trialJob(settings, nodeId, pullsAgain);
   const purge = (): Promise<unknown> => client.delete('/v1/job/{id}', { id: TRIAL_JOB, purge: true });
   await purge();
-  if (Object.keys((await planJob(client, job)).FailedTGAllocs ?? {}).length > 0) return undefined;
+  if (Object.keys((await planJob(client, job.Job)).FailedTGAllocs ?? {}).length > 0) return undefined;
   report({ type: 'progress', message: `Trying ${oneLine(settings.source)}` });
   const { JobModifyIndex } = await registerJob(client, job, 0);
   const trial = await awaitAllocation(session, TRIAL_JOB, (all) =>

@@ -9,7 +9,6 @@ export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-a
 export { exportApp } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
 export type { Outcome } from '../apply/outcome.js';
-export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export type { AppChoice } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
@@ -57,5 +56,4 @@ export { listApps } from '../status/app-list.js';
 export { selectLogs } from '../status/app-logs.js';
 export { readAppStatus } from '../status/app-status.js';
 export type { AppStatus } from '../status/app-status.js';
-export { createVolume } from '../volumes/app-volumes.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';

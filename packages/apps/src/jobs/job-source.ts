@@ -15,40 +15,50 @@ export interface JobContent {
   readonly Submission?: { readonly Source: string; readonly Format: 'hcl2' };
 }
 
-/** By the name of a field, or the first key of `meta`. */
-const COMMENTS: Readonly<Record<string, string>> = {
-  ShutdownDelay: 'Time for clients to notice the deregistration, and for open requests to end.',
-  ProgressDeadline: 'The first unhealthy instance fails the deployment.',
-  [APP_META.check]: 'A changed check is tried on a canary, and not on all instances at once.',
+/** What differs between the sources of apps and of the ingress. */
+export interface SourceStyle {
+  /** By the name of a field, or by the first key of `meta`, with `=` if its value is empty. An empty one only sets the field apart. */
+  readonly comments: Readonly<Record<string, string>>;
+  /** Fields that a job file implies. */
+  readonly implied: readonly string[];
+  /** Constant durations, which people write without seconds. */
+  readonly inMinutes: readonly string[];
+  /** Maps that are written as objects, because only their keys can be quoted. */
+  readonly objects: readonly string[];
+}
+
+const APP_STYLE: SourceStyle = {
+  comments: {
+    ShutdownDelay: 'Time for clients to notice the deregistration, and for open requests to end.',
+    ProgressDeadline: 'The first unhealthy instance fails the deployment.',
+    [APP_META.check]: 'A changed check is tried on a canary, and not on all instances at once.',
+  },
+  implied: ['SpecType'],
+  inMinutes: ['interval', 'max_delay'],
+  objects: ['env'],
 };
 
-/** A job file implies these. */
-const IMPLIED = new Set(['SpecType']);
-
-/** These are constants, which people write without seconds. */
-const PAUSES = new Set(['interval', 'max_delay']);
-
-export const withSource = (Job: JobInput): JobContent => ({
+export const withSource = (Job: JobInput, style = APP_STYLE): JobContent => ({
   Job,
-  Submission: { Source: jobSource(Job), Format: 'hcl2' },
+  Submission: { Source: jobSource(Job, style), Format: 'hcl2' },
 });
 
 /** The fields keep their order. */
-export const jobSource = ({ ID, Name: _, ...fields }: JobInput): string =>
-  `${named('job', ID ?? '', ...sectionsOf(JOB_WIRE, fields))}\n`;
+export const jobSource = ({ ID, Name: _, ...fields }: JobInput, style = APP_STYLE): string =>
+  `${named('job', ID ?? '', ...sectionsOf(JOB_WIRE, fields, style))}\n`;
 
-function sectionsOf(schema: AnyWireSchema, fields: Fields): readonly string[] {
+function sectionsOf(schema: AnyWireSchema, fields: Fields, style: SourceStyle): readonly string[] {
   const sections: string[] = [];
   let adjacent: Attributes = {};
   for (const [key, value] of Object.entries(fields)) {
     const field = Object.values(schema.fields).find(({ name }) => name === key);
-    if (field === undefined || value === undefined || value === null || IMPLIED.has(key)) continue;
-    const blocks = blocksOf(field, value);
-    const own = blocks === undefined ? attributeOf(field, value) : {};
-    const comment = COMMENTS[key === 'Meta' ? (Object.keys(value)[0] ?? '') : key];
+    if (field === undefined || value === undefined || value === null || style.implied.includes(key)) continue;
+    const blocks = blocksOf(field, value, style);
+    const own = blocks === undefined ? attributeOf(field, value, style) : {};
+    const comment = style.comments[key === 'Meta' ? firstKeyOf(value) : key];
     if (blocks === undefined && comment === undefined) adjacent = { ...adjacent, ...own };
     else {
-      const prefix = comment === undefined ? '' : `# ${comment}\n`;
+      const prefix = comment ? `# ${comment}\n` : '';
       sections.push(attributes(adjacent), ...(blocks ?? [attributes(own)]).map((text) => prefix + text));
       adjacent = {};
     }
@@ -56,30 +66,34 @@ function sectionsOf(schema: AnyWireSchema, fields: Fields): readonly string[] {
   return [...sections, attributes(adjacent)];
 }
 
-function attributeOf(field: AnyWireField, value: unknown): Attributes {
+function firstKeyOf(meta: object): string {
+  const [key = '', value] = Object.entries(meta)[0] ?? [];
+  return value === '' ? `${key}=` : key;
+}
+
+function attributeOf(field: AnyWireField, value: unknown, style: SourceStyle): Attributes {
   const name = writtenName(field);
   if (field.type.kind !== 'duration') return { [name]: value } as Attributes;
   const text = formatDurationMs(Number(value) / 1e6);
-  return { [name]: PAUSES.has(name) ? text.replace(/m0s$/, 'm') : text };
+  return { [name]: style.inMinutes.includes(name) ? text.replace(/m0s$/, 'm') : text };
 }
 
 const schemaOf = (type: WireType): AnyWireSchema | undefined =>
   type.kind === 'object' ? type.schema : 'of' in type ? schemaOf(type.of) : undefined;
 
 /** `undefined` if the field is an attribute. */
-function blocksOf(field: AnyWireField, value: object): readonly string[] | undefined {
+function blocksOf(field: AnyWireField, value: object, style: SourceStyle): readonly string[] | undefined {
   const { type, written } = field;
   const [name, schema] = [writtenName(field), schemaOf(type)];
   if (schema === undefined) {
     if (type.kind !== 'map') return undefined;
     const body = attributes(value as Attributes, { isBlock: name === 'header' });
-    // Only the keys of an object can be quoted.
-    return body === '' ? [] : [block(name === 'env' ? 'env =' : name, body)];
+    return body === '' ? [] : [block(style.objects.includes(name) ? `${name} =` : name, body)];
   }
   const all = (type.kind === 'object' ? [value] : Object.values(value)) as readonly Fields[];
   return all.map((each) => {
-    if (written?.label === undefined) return block(name, ...sectionsOf(schema, each));
+    if (written?.label === undefined) return block(name, ...sectionsOf(schema, each, style));
     const { [written.label]: label, ...others } = each;
-    return named(name, String(label), ...sectionsOf(schema, others));
+    return named(name, String(label), ...sectionsOf(schema, others, style));
   });
 }
