@@ -1,16 +1,14 @@
-// The public functions. Their types hide what the states, builds and plans hold, so that it can change.
+// The public functions that lead to a plan. Their types hide what the states, builds and plans hold, so that it can change.
 import type { ApiClient, App } from '@steppe/api';
 import { checkOptions } from '@steppe/values/internal';
 import { resolve } from 'node:path';
 import { readPackage } from '#workstation';
-import { applyAppPlan } from './apply/apply-plan.js';
-import type { Outcome } from './apply/outcome.js';
+import { own, SESSION_OPTIONS, sessionOf } from './arguments.js';
 import { requireName, requireOneNamespace } from './choice/app-name.js';
 import { chooseApp } from './choice/choose-app.js';
-import { appError } from './errors.js';
-import type { AppEvent, Session } from './events.js';
+import type { AppEvent } from './events.js';
 import { planAppChange } from './plan/plan-change.js';
-import type { ChangeOf, FullPlan, Plan } from './plan/plan.js';
+import type { ChangeOf, Plan } from './plan/plan.js';
 import { buildProject } from './project/build-project.js';
 import type { ProjectBuild } from './project/project-build.js';
 import type { AppState } from './record/app-state.js';
@@ -45,18 +43,6 @@ export interface BuildOptions {
   readonly onEvent?: ((event: AppEvent) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
-
-export interface ApplyOptions {
-  /** Whether to return as soon as the servers have the change. */
-  readonly detach?: boolean | undefined;
-  /** Recorded beside the name of the token. */
-  readonly author?: string | undefined;
-  readonly onEvent?: ((event: AppEvent) => void) | undefined;
-  /** Ends the waiting. The servers still finish a change that they have. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-const SESSION_OPTIONS = { onEvent: 'function', signal: 'object' } as const;
 
 /** Reads an app of the client's namespace. */
 export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> => {
@@ -105,24 +91,3 @@ export const planChange = (app: AppSnapshot, change: Change): Plan =>
     own<AppState>(app, 'versions', 'readApp'),
     change.kind === 'code' ? { ...change, build: own<ProjectBuild>(change.build, 'uploads', 'buildApp') } : change,
   );
-
-/** Applies a plan, and follows its rollout. @throws APP_CHANGED if the app has changed since it was read */
-export async function applyPlan(client: ApiClient, plan: Plan, options: ApplyOptions = {}): Promise<Outcome> {
-  checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', ...SESSION_OPTIONS });
-  const full = own<FullPlan>(plan, 'action', 'planChange');
-  return applyAppPlan(full, { ...options, ...sessionOf(client, full.app, options) });
-}
-
-function sessionOf(client: ApiClient, { namespace }: AppSnapshot, { onEvent, signal }: ApplyOptions): Session {
-  if (client.namespace !== namespace)
-    throw appError(
-      'APP_SETTING_INVALID',
-      `The app is in the namespace "${namespace}", but the client has "${client.namespace}"`,
-    );
-  return { client, report: (event) => onEvent?.(event), signal };
-}
-
-function own<Full>(value: unknown, member: keyof Full, maker: string): Full {
-  if (!(member in Object(value))) throw new TypeError(`expected the result of ${maker}`);
-  return value as Full;
-}

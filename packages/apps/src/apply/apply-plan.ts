@@ -1,13 +1,15 @@
 import type { ApiClient, Job, JobInput, JobRegisterResponse } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { checkOptions } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
+import { own, SESSION_OPTIONS, sessionOf } from '../arguments.js';
 import { appError } from '../errors.js';
-import type { Session } from '../events.js';
+import type { AppEvent, Session } from '../events.js';
 import { requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { withSource } from '../jobs/job-source.js';
-import type { FullPlan, ReleaseAction } from '../plan/plan.js';
+import type { FullPlan, Plan, ReleaseAction } from '../plan/plan.js';
 import { releaseOf } from '../plan/spec-of-build.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { AppState } from '../record/app-state.js';
@@ -22,23 +24,33 @@ import { planJob, registerJob, requireRoom } from './register-job.js';
 import { runReleaseStep, stepJobsOf } from './release-step.js';
 import { storeInitialValues, storeValues } from './stored-env.js';
 
-interface Applying extends Session {
+export interface ApplyOptions {
+  /** Whether to return as soon as the servers have the change. */
   readonly detach?: boolean | undefined;
-  /** Who makes the change, besides the name of the token. */
+  /** Recorded beside the name of the token. */
   readonly author?: string | undefined;
+  readonly onEvent?: ((event: AppEvent) => void) | undefined;
+  /** Ends the waiting. The servers still finish a change that they have. */
+  readonly signal?: AbortSignal | undefined;
 }
+
+type Applying = Session & Pick<ApplyOptions, 'author' | 'detach'>;
 
 /**
  * Applies a plan, and follows its rollout. One request submits the change: nothing before it affects what serves, and the servers do
  * all that follows it.
+ * @throws APP_CHANGED if the app has changed since it was read
  */
-export async function applyAppPlan(plan: FullPlan, session: Applying): Promise<Outcome> {
-  const { app, action } = plan;
+export async function applyPlan(client: ApiClient, plan: Plan, options: ApplyOptions = {}): Promise<Outcome> {
+  checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', ...SESSION_OPTIONS });
+  const full = own<FullPlan>(plan, 'action', 'planChange');
+  const { app, action } = full;
+  const session = { ...options, ...sessionOf(client, app, options) };
   session.signal?.throwIfAborted();
-  await checkPlan(session, plan);
-  if (action.type !== 'release') return applyAction(plan, session);
+  await checkPlan(session, full);
+  if (action.type !== 'release') return applyAction(full, session);
   const completed = await completeRelease(session, app, action);
-  const outcome = await applyAction({ ...plan, action: completed }, session);
+  const outcome = await applyAction({ ...full, action: completed }, session);
   const caveats = completed.build?.caveats ?? [];
   return caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(caveats)] };
 }

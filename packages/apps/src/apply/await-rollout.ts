@@ -5,10 +5,10 @@ import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { messagesTo, placementFailures, watchUntil } from '#workstation';
+import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
 import type { AppState } from '../record/app-state.js';
 import { isSameReleaseJob, readJob } from '../record/deployed-job.js';
-import { warnOfFaultyHelper } from '../record/helper-version.js';
 import { serversOf } from '../servers/app-servers.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
@@ -35,7 +35,7 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
   if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, app, own) : undefined;
-  warnOfFaultyHelper(job, warn);
+  judgeHelper(job).forEach(warn);
   if (own !== undefined && own.Status !== 'successful')
     return { outcome: await readFailure(session.client, job, own, revert), isReverted: revert !== undefined };
   // The scheduler skips a version that another has replaced before its turn.

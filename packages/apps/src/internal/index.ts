@@ -3,18 +3,18 @@
  * @packageDocumentation
  */
 export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
-export { applyAppPlan, checkPlan } from '../apply/apply-plan.js';
+export { checkPlan } from '../apply/apply-plan.js';
 export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-app.js';
 export { exportApp } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
-export type { Outcome } from '../apply/outcome.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export type { AppChoice } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
-export type { AppEvent, Report } from '../events.js';
+export { FAULTY_HELPER, hasFaultyHelper } from '../earlier/helper-version.js';
+export type { Report } from '../events.js';
 export { listCertificates } from '../ingress/certificates.js';
-export { allowCommand, ingressWarnings } from '../ingress/domain-check.js';
+export { allowCommand } from '../ingress/domain-check.js';
 export { collectDomainFacts, reorderCommand } from '../ingress/domain-facts.js';
 export type { DomainFacts } from '../ingress/domain-facts.js';
 export { enableIngress } from '../ingress/enable-ingress.js';
@@ -23,17 +23,9 @@ export { INGRESS_DEFAULTS } from '../ingress/ingress-request.js';
 export type { IngressSession } from '../ingress/ingress-session.js';
 export { ingressSettingsOf } from '../ingress/ingress-settings.js';
 export type { IngressSettings } from '../ingress/ingress-settings.js';
-export { readIngress } from '../ingress/ingress-status.js';
-export type { IngressView } from '../ingress/ingress-status.js';
-export { PRIVATE_PORT, privateHost } from '../ingress/layout.js';
 export { addCertificate, removeCertificates } from '../ingress/own-certificates.js';
-export {
-  askCertificate,
-  certificateProblem,
-  isOrderWaiting,
-  ORDER_IS_WAITING,
-} from '../ingress/presented-certificate.js';
-export { leavesOutDomains, shareProblem, shareWarnings } from '../ingress/share-problems.js';
+export { certificateProblem, ORDER_IS_WAITING } from '../ingress/presented-certificate.js';
+export { leavesOutDomains, shareProblem } from '../ingress/share-problems.js';
 export { SAFE_TRAEFIK } from '../ingress/traefik-release.js';
 export { splitStored } from '../jobs/task-env.js';
 export { describeAbsence, judgeCounts } from '../plan/change-warnings.js';
@@ -47,13 +39,12 @@ export { whyNoSandbox } from '../project/target-nodes.js';
 export { requireDeployed } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
 export { taskOf } from '../record/deployed-job.js';
-export { FAULTY_HELPER, hasFaultyHelper, warnOfFaultyHelper } from '../record/helper-version.js';
 export { readAppState } from '../record/read-app.js';
 export { listValues } from '../record/stored-values.js';
 export { AllocationReleases } from '../status/allocation-releases.js';
 export { processOf } from '../status/app-allocations.js';
 export { listApps } from '../status/app-list.js';
 export { selectLogs } from '../status/app-logs.js';
-export { readAppStatus } from '../status/app-status.js';
-export type { AppStatus } from '../status/app-status.js';
+export { readAppReport } from '../status/app-report.js';
+export type { ShownStatus } from '../status/app-report.js';
 export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';

@@ -32,7 +32,10 @@ const project = fc.record({
   args: fc.array(text, { maxLength: 2 }),
   domains: fc.subarray(['shop.example.com', 'www.example.com']),
   workers: fc.subarray(['mail', 'sums']),
-  cron: fc.dictionary(fc.constant('report'), fc.record({ at: fc.constant('@daily'), run: text.map((each) => `echo ${each}`) })),
+  cron: fc.dictionary(
+    fc.constant('report'),
+    fc.record({ at: fc.constant('@daily'), run: text.map((each) => `echo ${each}`) }),
+  ),
   values: some(values),
   settings: fc.record({
     count: some(fc.integer({ min: 1, max: 3 })),

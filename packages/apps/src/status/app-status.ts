@@ -17,7 +17,6 @@ type Allocs = readonly AllocationListStub[];
 type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
 type Release = Omit<AppRelease, 'Spec' | 'Builder'>;
 
-/** As `app status -json` prints it. */
 export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'> {
   readonly NewestRelease: Release | null;
   readonly Addresses: readonly string[];

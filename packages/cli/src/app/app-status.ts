@@ -1,22 +1,5 @@
 import type { ApiClient, Job } from '@steppe/api';
-import {
-  askCertificate,
-  certificateProblem,
-  ingressWarnings,
-  isOrderWaiting,
-  leavesOutDomains,
-  ORDER_IS_WAITING,
-  PRIVATE_PORT,
-  privateHost,
-  readAppStatus,
-  readIngress,
-  shareWarnings,
-  warnOfFaultyHelper,
-  type AppStatus,
-  type IngressView,
-} from '@steppe/apps/internal';
-import { mapLimit } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
+import { readAppReport, type ShownStatus } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
@@ -33,17 +16,7 @@ export const appStatus = defineCommand({
   run: async ({ flags, io }) => {
     const { client, app } = await openApp(flags, io);
     const { job } = app;
-    const [own, ingress] = await Promise.all([
-      readAppStatus(client, app),
-      readIngress(client, { namespace: app.namespace }),
-    ]);
-    const isServed = ingress.Namespaces?.includes(app.namespace) === true;
-    const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
-    const status = {
-      ...own,
-      NodeVersion: app.spec?.runtime.node ?? '',
-      PrivateAddress: isReachable ? `http://${privateHost(app.namespace, app.name)}:${PRIVATE_PORT}` : '',
-    };
+    const { status, readWarnings } = await readAppReport(client, app);
     const sections =
       flags.json === true
         ? [JSON.stringify(status, null, 4)]
@@ -51,44 +24,13 @@ export const appStatus = defineCommand({
           ? [factsOf(status, []), ...tablesOf(status)]
           : await describeDeployed(client, status, job);
     io.writeOut(`${sections.filter((text) => text !== '').join('\n\n')}\n`);
-    if (job !== undefined) warnOfFaultyHelper(job, warnTo(io));
-    const warnings = [
-      ...ingressWarnings(ingress, { ...app, domains: status.Domains }),
-      ...shareWarnings(ingress, app.namespace, app.name),
-      ...(isServed && ingress.Address !== ''
-        ? await readCertificateWarnings(ingress, status.Domains, leavesOutDomains(ingress, app.namespace, app.name))
-        : []),
-    ];
-    warnings.forEach(warnTo(io));
+    (await readWarnings()).forEach(warnTo(io));
     return 0;
   },
 });
 
-type Status = AppStatus & { readonly PrivateAddress: string; readonly NodeVersion: string };
-
-async function readCertificateWarnings(
-  { Address }: IngressView,
-  domains: readonly string[],
-  isOverShare: boolean,
-): Promise<readonly string[]> {
-  const warnings = await mapLimit(domains, 32, async (domain) => {
-    try {
-      const validity = await askCertificate(Address, domain);
-      const problem = certificateProblem(validity, Date.now());
-      if (problem !== undefined && (await isOrderWaiting(Address, domain)))
-        return [`the domain ${domain} ${problem}, and ${ORDER_IS_WAITING}`];
-      if (validity === null && isOverShare)
-        return [`the domain ${domain} is not served, and may be among those that are left out`];
-      return problem === undefined ? [] : [`the domain ${domain} ${problem}; \`steppe doctor\` shows what to do`];
-    } catch (error) {
-      return [`the certificate of ${domain} could not be checked: ${errorMessage(error)}`];
-    }
-  });
-  return warnings.flat();
-}
-
 /** Adds the rollout and the failures of the service, as `job status` shows them. */
-async function describeDeployed(client: ApiClient, status: Status, job: Job): Promise<readonly string[]> {
+async function describeDeployed(client: ApiClient, status: ShownStatus, job: Job): Promise<readonly string[]> {
   const [allocs, evals, deployment] = await Promise.all([
     client.get('/v1/job/{id}/allocations', { id: job.ID }),
     client.get('/v1/job/{id}/evaluations', { id: job.ID }),
@@ -109,7 +51,7 @@ async function describeDeployed(client: ApiClient, status: Status, job: Job): Pr
   ];
 }
 
-function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]): string {
+function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string])[]): string {
   const { Serving, NewestRelease: newest, Stopped, ReleaseStep } = status;
   const other =
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
@@ -128,7 +70,7 @@ function factsOf(status: Status, ofJob: readonly (readonly [string, string])[]):
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }
 
-const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: AppStatus): readonly string[] => [
+const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: ShownStatus): readonly string[] => [
   formatTable(
     ['Process', 'Running', 'Desired', 'Releases'],
     Processes.map(({ Name, Running, Desired, Releases }) => [
@@ -154,5 +96,5 @@ const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: AppStatus): reado
   Problems.length === 0 ? '' : section('Problems', Problems.map(({ Message }) => `* ${oneLine(Message)}`).join('\n')),
 ];
 
-const runText = (run: AppStatus['ReleaseStep']): string =>
+const runText = (run: ShownStatus['ReleaseStep']): string =>
   run === null ? '-' : `${run.Status}, started ${formatTime(run.Time)}`;

@@ -1,4 +1,5 @@
-import type { AppEvent, Report } from '@steppe/apps/internal';
+import type { AppEvent } from '@steppe/apps';
+import type { Report } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
 import { LiveText } from '../deployment/live-text.js';
 import { printableOutput } from '../format/control-characters.js';

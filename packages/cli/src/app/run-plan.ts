@@ -1,13 +1,6 @@
 import type { ApiClient } from '@steppe/api';
-import {
-  applyAppPlan,
-  checkPlan,
-  planAppChange,
-  type AppEvent,
-  type ChangeOf,
-  type FullPlan,
-  type Outcome,
-} from '@steppe/apps/internal';
+import { applyPlan, type AppEvent, type Outcome } from '@steppe/apps';
+import { checkPlan, planAppChange, type ChangeOf, type FullPlan } from '@steppe/apps/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { buildFailureReport, explainFailure } from '../deploy/failure-report.js';
@@ -75,7 +68,7 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
   };
   const { GITHUB_ACTOR, GITLAB_USER_LOGIN, SUDO_USER, USER, USERNAME } = io.environment;
   const author = GITHUB_ACTOR || GITLAB_USER_LOGIN || SUDO_USER || USER || USERNAME;
-  const outcome = await applyAppPlan(plan, { client, report, detach, author, signal: interrupt.signal })
+  const outcome = await applyPlan(client, plan, { onEvent: report, detach, author, signal: interrupt.signal })
     .catch((error: unknown): Outcome => {
       if (!interrupt.signal.aborted) throw error;
       if (!isSubmitted)

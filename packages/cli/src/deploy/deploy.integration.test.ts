@@ -147,7 +147,12 @@ test('the settings of package.json reach the jobs', async () => {
 });
 
 const VARIABLE = '/v1/var/nomad/jobs/shop/web/app';
-const withEnv = (Env: object) => ({ Meta: { steppe_deploy: 'true' }, TaskGroups: [{ Name: 'web', Tasks: [{ Env }] }] });
+const withEnv = (Env: object) => ({
+  ID: 'shop',
+  Type: 'service',
+  Meta: { steppe_deploy: 'true' },
+  TaskGroups: [{ Name: 'web', Tasks: [{ Env }] }],
+});
 
 test('a value stays while any job of the app names it anywhere', async () => {
   const Items = { 'A-1700000000000': 'template', 'B-1700000000000': 'cron', 'C-1700000000000': 'unused' };

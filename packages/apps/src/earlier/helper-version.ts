@@ -2,7 +2,7 @@
 import type { Job } from '@steppe/api';
 import { APP_META } from '@steppe/domain/apps/internal';
 import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
-import type { Strings } from './app-spec.js';
+import type { Strings } from '../record/app-spec.js';
 
 /** That of 0.4.0 counts as 1, and exits on some requests. */
 export const HELPER_VERSION = 2;
@@ -27,6 +27,5 @@ export const hasFaultyHelper = ({ Meta, TaskGroups }: Job): boolean =>
   Number(Meta?.[APP_META.helper] ?? 1) < HELPER_VERSION &&
   (TaskGroups ?? []).some(({ Tasks }) => Tasks?.some(({ Config, Env }) => servesFiles(Config ?? {}, Env ?? {})));
 
-export function warnOfFaultyHelper(job: Job, warn: (text: string) => void): void {
-  if (hasFaultyHelper(job)) warn(`${FAULTY_HELPER}. \`steppe deploy\` replaces that, even if the code is unchanged`);
-}
+export const judgeHelper = (job: Job): readonly string[] =>
+  hasFaultyHelper(job) ? [`${FAULTY_HELPER}. \`steppe deploy\` replaces that, even if the code is unchanged`] : [];
