@@ -58,7 +58,7 @@ test('a token that may only read changes nothing, and sees no value', async () =
     expect({ word, ...(await shop.run(`app ${word}`)) }).toMatchObject({ word, code: 1, changes: [] });
   expect(await shop.run('deploy -cpu=8')).toMatchObject(refusal('Permission denied'));
   for (const word of ['status', 'releases', 'list', 'env list']) await shop.succeed(`app ${word}`);
-  const release = { Job: shop.job(), Kind: 'code', CronJobs: [], JobModifyIndex: 0 } as const;
+  const release = { Job: shop.job(), Kind: 'code', CronJobs: [], Spec: {}, JobModifyIndex: 0 } as const;
   const client = shop.client();
   for (const write of [
     () => client.put('/v1/steppe/app/{name}', { name: 'blog' }, {}),

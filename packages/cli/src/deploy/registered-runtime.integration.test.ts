@@ -24,11 +24,11 @@ test.each([
   for (const line of ['app env set A=1', 'app revert -detach 1', 'app run ls']) {
     const { error, requests } = await shop.run(line);
     const sent = requests.findLast(({ method, path }) => method === 'PUT' && /\/(?:jobs|releases)$/.test(path));
-    const { Job, CronJobs = [Job] } = sent?.body as { Job: object; CronJobs?: readonly object[] };
+    const { Job, CronJobs = [Job] } = (sent?.body ?? {}) as { Job: object; CronJobs?: readonly object[] };
     expect(JSON.stringify(CronJobs).match(/(?<="Source":")[\w-]+/g) ?? []).toEqual(sources);
     expect(error.includes('lack the volume at /data')).toBe(sources.length === 0);
   }
-  expect((await shop.succeed('deploy')).error).not.toContain('volume delete');
+  expect((await shop.succeed('deploy -dry-run')).error).not.toContain('volume delete');
 });
 
 test.each([

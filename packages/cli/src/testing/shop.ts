@@ -116,7 +116,8 @@ export class Shop {
     this.server = server;
     this.api = server.api;
     this.node = node;
-    this.environment = { NOMAD_TOKEN: server.token };
+    // Without a mirror of its own, a command could download Node.js.
+    this.environment = { NOMAD_TOKEN: server.token, STEPPE_NODE_MIRROR: this.directory };
   }
 
   write(files: Strings): this {
@@ -189,7 +190,7 @@ export class Shop {
   }
 
   /** Hands in the job as a release with a specification of any content, as whoever may submit jobs can. */
-  async forge(Spec: object, Job = this.job()): Promise<void> {
+  async forge(Spec: Readonly<Record<string, unknown>>, Job = this.job()): Promise<void> {
     const release = {
       Job: { ...Job, Meta: { ...Job.Meta, forged: `${Job.Version}` } },
       Kind: 'code',

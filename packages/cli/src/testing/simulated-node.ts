@@ -159,6 +159,7 @@ export class SimulatedNode {
     const attributes = Object.fromEntries(
       Object.entries(this.#attributes).flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])),
     );
+    const driver = { attributes, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 };
     const offered = this.#volumes()
       .filter(({ step }) => step !== 'delete')
       .map(({ id, name, namespace, requestedCapabilities }) => {
@@ -177,7 +178,7 @@ export class SimulatedNode {
       tlsEnabled: false,
       attributes,
       meta: {},
-      drivers: { node: { attributes, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 } },
+      drivers: 'driver.node' in attributes ? { node: driver } : {},
       hostVolumes: Object.fromEntries(offered),
       resources: {
         cpuShares: 8_000,
