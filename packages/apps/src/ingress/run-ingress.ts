@@ -17,7 +17,7 @@ export async function runIngress(
 ): Promise<boolean> {
   const autoRevert = placement.autoRevert && (await isSafeToRevert(client, settings));
   const job = ingressJob(settings, { ...placement, autoRevert });
-  await requireRoom(client, job.Job, '-canary=false');
+  await requireRoom(client, job.Job);
   const policy = {
     Name: INGRESS,
     Rules: policyText(settings.namespaces, settings.controller !== undefined),

@@ -132,7 +132,7 @@ test('no change overwrites one that came between, or creates an app', async () =
     expect(await shop.run(`app ${word}`)).toMatchObject(refusal('has no app "shop"'));
   await shop.succeed('deploy');
   for (const word of ['restart', 'scale 2']) {
-    shop.before('PUT /v1/jobs', () => shop.touch());
+    shop.before('PUT /v1/job/shop/plan', () => shop.touch());
     expect(await shop.run(`app ${word}`)).toMatchObject(refusal('has changed since this command started'));
   }
 });

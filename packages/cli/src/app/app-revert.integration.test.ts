@@ -33,8 +33,10 @@ test('a repetition only finishes the revert, a named version goes further, and a
     out: expect.stringContaining('already been reverted from version 2 to version 1'),
     changes: [],
   });
-  await shop.succeed('app env set KEY=3');
-  expect(await revert(shop)).toBe('1');
+  shop.node.rollout = 'failing';
+  await shop.run('app env set KEY=3');
+  shop.node.rollout = 'healthy';
+  expect(await revert(shop)).toBe('sesame');
   expect(await revert(shop, '2')).toBe('2');
 });
 

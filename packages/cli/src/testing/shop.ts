@@ -15,7 +15,7 @@ import type { SimulatedNode } from './simulated-node.js';
 
 type Strings = Readonly<Record<string, string>>;
 type Mutable<T> = unknown extends T ? T : { -readonly [Key in keyof T]: Mutable<T[Key]> };
-export type Group = NonNullable<Mutable<Job>['TaskGroups']>[number];
+type Group = NonNullable<Mutable<Job>['TaskGroups']>[number];
 type Task = NonNullable<Group['Tasks']>[number];
 /** Without a reply, the request goes on to the server. */
 type Interceptor = (request: SeenRequest) => ScriptedReply | undefined | Promise<ScriptedReply | undefined>;

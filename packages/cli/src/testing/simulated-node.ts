@@ -21,7 +21,7 @@ export interface NodeServices {
 }
 
 /** An attribute that is `undefined` is missing. */
-export type Attributes = Readonly<Record<string, string | undefined>>;
+type Attributes = Readonly<Record<string, string | undefined>>;
 
 /** The status of an allocation, and the events of its task. */
 const FATES = {
@@ -32,7 +32,7 @@ const FATES = {
   unstarted: ['failed', 'Received'],
   skipped: ['complete', 'Received'],
 } as const;
-export type Fate = keyof typeof FATES;
+type Fate = keyof typeof FATES;
 type Course = 'healthy' | 'failing' | 'starting';
 
 const ATTRIBUTES = {
