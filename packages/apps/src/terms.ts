@@ -11,6 +11,7 @@ export interface Terms {
   readonly namespace: string;
   readonly force: string;
   readonly values: string;
+  readonly givenValues: string;
   readonly skipBuild: string;
   readonly newVolumes: string;
   /** A deployment with that setting. */
@@ -38,6 +39,7 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     namespace: '-namespace',
     force: '-force',
     values: '-env-file',
+    givenValues: 'the file',
     skipBuild: '-skip-build',
     newVolumes: '-new-volumes',
     deployAnew: '`steppe deploy -new-volumes`',
@@ -54,6 +56,7 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     namespace: 'the option "namespace" of the client',
     force: 'the option "force"',
     values: 'the option "values"',
+    givenValues: 'the option "values"',
     skipBuild: 'the option "skipBuild"',
     newVolumes: '"newVolumes"',
     deployAnew: 'a change of code with "newVolumes"',

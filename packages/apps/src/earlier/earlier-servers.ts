@@ -56,8 +56,7 @@ const completeRecord = ({ name, record, spec }: AppState, jobs: ReadonlyMap<stri
 });
 
 /**
- * It starts over if the service changes meanwhile, so the last of several
- * commands leaves all jobs on one release.
+ * It starts over if the service changes meanwhile, so the last of several commands leaves all jobs on one release.
  * @returns whether the app has cron tasks
  */
 async function syncCronTasks({ client, report }: Session, wanted: AppState): Promise<boolean> {

@@ -19,6 +19,7 @@ import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { serversOf } from '../servers/app-servers.js';
+import { TERMS } from '../terms.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';
 import { describeChanges, describeValues, kindOf } from './describe-changes.js';
@@ -108,7 +109,10 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
       ...(compiled.size > 0 ? [`A node compiles ${[...compiled].join(', ')}`] : []),
       ...describeStep(app, spec, build, compiled.size > 0),
     ],
-    warnings: removed.length === 0 ? [] : [`the service loses ${removed.join(', ')}, which the file does not set`],
+    warnings:
+      removed.length === 0
+        ? []
+        : [`the service loses ${removed.join(', ')}, which ${TERMS[app.caller].givenValues} does not set`],
   };
 }
 

@@ -22,19 +22,24 @@ export interface Settings extends ServiceSettings, Pick<Runtime, 'cpu' | 'memory
 
 /** @param nameOf - names a setting as the caller has given it @throws APP_SETTING_INVALID */
 export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting']): void {
-  const { port = 0, checkPath = '', heartbeat, healthyDeadline } = chosen;
-  const require = (isValid: boolean, key: keyof PackageSettings, rule: string): void => {
+  const { port = 0, checkPath = '', heartbeat, healthyDeadline, isolation = 'sandbox', run = '' } = chosen;
+  const check = (isValid: boolean, key: keyof PackageSettings, rule: string): void => {
     if (!isValid) throw appError('APP_SETTING_INVALID', `${nameOf(key)} must ${rule}`);
   };
+  check(['sandbox', 'process'].includes(isolation), 'isolation', `be sandbox or process, got ${isolation}`);
+  check(['', 'program', 'function'].includes(run), 'run', `be program, function or empty, got ${run}`);
   for (const [key, least] of LEAST)
-    require((chosen[key] ?? least) >= least, key, `be at least ${least}, got ${chosen[key]}`);
-  require(port >= 0 && port <= 65_535, 'port', `be between 0 and 65535, got ${port}`);
-  require(checkPath === '' || checkPath.startsWith('/'), 'checkPath', `start with /, got ${checkPath}`);
+    check((chosen[key] ?? least) >= least, key, `be at least ${least}, got ${chosen[key]}`);
+  check(port >= 0 && port <= 65_535, 'port', `be between 0 and 65535, got ${port}`);
+  check(checkPath === '' || checkPath.startsWith('/'), 'checkPath', `start with /, got ${checkPath}`);
   for (const key of ['heartbeat', 'healthyDeadline', 'stopTimeout'] as const)
-    require((durationMs(chosen[key]) ?? 1) > 0, key, `be a positive duration such as 30m, got ${chosen[key]}`);
-  require((durationMs(heartbeat) ?? Infinity) >= 1_000, 'heartbeat', 'be at least 1s');
-  require((durationMs(healthyDeadline) ?? Infinity) >
-    MIN_HEALTHY_MS, 'healthyDeadline', `be longer than ${MIN_HEALTHY_MS / 1_000}s`);
+    check((durationMs(chosen[key]) ?? 1) > 0, key, `be a positive duration such as 30m, got ${chosen[key]}`);
+  check((durationMs(heartbeat) ?? Infinity) >= 1_000, 'heartbeat', 'be at least 1s');
+  check(
+    (durationMs(healthyDeadline) ?? Infinity) > MIN_HEALTHY_MS,
+    'healthyDeadline',
+    `be longer than ${MIN_HEALTHY_MS / 1_000}s`,
+  );
 }
 
 /** Takes each setting that is not chosen from the current release. */

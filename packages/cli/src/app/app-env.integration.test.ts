@@ -163,7 +163,8 @@ test.each([VALUES, 'nomad/jobs/shop/cron-sums'])(
     const ages = { fresh: 55, old: 61, earlier: 99, running: 99, dead: 99, part: 99 };
     const now = Date.now();
     const keyOf = (name: keyof typeof ages): string => `${name}-${now - ages[name] * 60_000}`;
-    const read = async (): Promise<Readonly<Record<string, string>>> => (await shop.api.get('/v1/var/{path}', { path })).Items ?? {};
+    const read = async (): Promise<Readonly<Record<string, string>>> =>
+      (await shop.api.get('/v1/var/{path}', { path })).Items ?? {};
     const items = Object.entries(ages).map(([name, age]) => [`${name}-${now - age * 60_000}`, name]);
     await shop.putVariable(path, { ...(await read()), ...Object.fromEntries(items), own: 'own' });
     for (const key of [keyOf('earlier'), '']) await shop.edit((job) => (job.Meta = { ...job.Meta, key }));

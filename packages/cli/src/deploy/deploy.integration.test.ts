@@ -36,7 +36,9 @@ test('-output needs no agent, and has the values of the flags', async () => {
     '-check-path=/up',
   ];
   const { directory, environment } = await Shop.create({}, MANIFEST);
-  const { out } = await runInMemory(['deploy', `-address=http://${await closedPort()}`, ...flags, directory], '', { environment });
+  const { out } = await runInMemory(['deploy', `-address=http://${await closedPort()}`, ...flags, directory], '', {
+    environment,
+  });
   const group = {
     Count: 3,
     Networks: [{ ReservedPorts: [{ Value: 8_080 }] }],
@@ -108,7 +110,11 @@ test('the settings of package.json reach the jobs', async () => {
 test('a value stays while any job of the app names it anywhere', async () => {
   const shop = await Shop.create(CRON);
   await shop.succeed('deploy');
-  await shop.putVariable(VALUES, { 'A-1700000000000': 'template', 'B-1700000000000': 'cron', 'C-1700000000000': 'unused' });
+  await shop.putVariable(VALUES, {
+    'A-1700000000000': 'template',
+    'B-1700000000000': 'cron',
+    'C-1700000000000': 'unused',
+  });
   const Templates = [{ EmbeddedTmpl: 'x A-1700000000000', DestPath: 'local/a' }];
   await shop.edit((_, __, task) => Object.assign(task, { Templates }));
   await shop.edit((_, __, task) => (task.Env = { B: '${secret.env.B-1700000000000}' }), 'shop/cron-sums');

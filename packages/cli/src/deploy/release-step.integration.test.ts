@@ -124,18 +124,21 @@ test('a step that is being stopped is awaited, and then repeated', async () => {
   expect((await shop.succeed('deploy')).changes).toEqual(BOTH);
 });
 
-test.each([false, true])('the wait for room is reported once, and ends when the step is stopped (purged: %s)', async (purge) => {
-  const shop = await Shop.create(STEP);
-  shop.before('PUT /v1/jobs', () => shop.node.setStatus('down'));
-  shop.before('GET /v1/job/shop/release/versions', () => shop.server.settle());
-  shop.intercept['GET /v1/job/shop/release/evaluations'] = async ({ query }) => {
-    if (Number(query['index']) > 0) await shop.api.delete('/v1/job/{id}', { id: 'shop/release', purge });
-    return undefined;
-  };
-  const result = await shop.run('deploy');
-  expect(result).toMatchObject(refusal('"shop/release" was stopped before it had run', [STARTED]));
-  expect(result.error.match(/Waiting for room/g)).toHaveLength(1);
-});
+test.each([false, true])(
+  'the wait for room is reported once, and ends when the step is stopped (purged: %s)',
+  async (purge) => {
+    const shop = await Shop.create(STEP);
+    shop.before('PUT /v1/jobs', () => shop.node.setStatus('down'));
+    shop.before('GET /v1/job/shop/release/versions', () => shop.server.settle());
+    shop.intercept['GET /v1/job/shop/release/evaluations'] = async ({ query }) => {
+      if (Number(query['index']) > 0) await shop.api.delete('/v1/job/{id}', { id: 'shop/release', purge });
+      return undefined;
+    };
+    const result = await shop.run('deploy');
+    expect(result).toMatchObject(refusal('"shop/release" was stopped before it had run', [STARTED]));
+    expect(result.error.match(/Waiting for room/g)).toHaveLength(1);
+  },
+);
 
 test('a step that is stopped while it runs is followed to its end', async () => {
   const shop = await Shop.create(STEP);

@@ -1,6 +1,5 @@
 import type { PackageSettings } from '@steppe/apps/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { UsageError } from '../shared/command.js';
 
 /** Flags whose values last until a later deployment changes them. */
 export const SETTING_FLAGS = {
@@ -35,33 +34,17 @@ export const SETTING_FLAGS = {
   },
 } as const satisfies FlagTable;
 
-/** @throws UsageError */
-export function settingsOfFlags(flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings {
-  const { count, cpu, memory, port, heartbeat, canary, isolation, run, node, entry, legacy } = flags;
-  if (!['sandbox', 'process', undefined].includes(isolation))
-    throw new UsageError(`-isolation must be sandbox or process, got ${isolation}`);
-  if (!['', 'program', 'function', undefined].includes(run))
-    throw new UsageError(`-run must be program, function or empty, got ${run}`);
-  const {
-    tag: tags,
-    'check-path': checkPath,
-    'healthy-deadline': healthyDeadline,
-    'stop-timeout': stopTimeout,
-  } = flags;
-  const renamed = { tags, checkPath, healthyDeadline, stopTimeout };
-  const given = Object.entries({
-    count,
-    cpu,
-    memory,
-    port,
-    heartbeat,
-    canary,
-    isolation,
-    run,
-    node,
-    entry,
-    legacy,
-    ...renamed,
-  });
-  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
-}
+const KEYS: Readonly<Record<string, keyof PackageSettings>> = {
+  tag: 'tags',
+  'check-path': 'checkPath',
+  'healthy-deadline': 'healthyDeadline',
+  'stop-timeout': 'stopTimeout',
+};
+
+/** The settings that the flags give, by their keys in `package.json`. */
+export const settingsOfFlags = (flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings =>
+  Object.fromEntries(
+    Object.entries(flags)
+      .filter(([name, value]) => Object.hasOwn(SETTING_FLAGS, name) && value !== undefined)
+      .map(([name, value]) => [KEYS[name] ?? name, value]),
+  );
