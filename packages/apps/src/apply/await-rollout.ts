@@ -9,20 +9,14 @@ import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
 import type { AppState } from '../record/app-state.js';
 import { isSameReleaseJob, readJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
-import type { Outcome } from './outcome.js';
+import type { Outcome, Rollout } from './outcome.js';
 
 const UNDER_WAY = new Set(['initializing', 'pending', 'running']);
 /** An instance that takes longer to end is only finishing its requests, or is cut off. */
 const REPLACED_WAIT_MS = 10_000;
-
-export interface Rollout {
-  readonly outcome: Outcome;
-  /** Whether it has failed, and the servers have gone back to an earlier version. */
-  readonly isReverted?: boolean;
-}
 
 /** Follows a version of an app's service, and the revert that its failure causes. */
 export async function awaitRollout(session: Session, app: AppState, job: Job, evaluationId: string): Promise<Rollout> {

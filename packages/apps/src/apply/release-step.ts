@@ -11,7 +11,7 @@ import type { ReleaseAction } from '../plan/plan.js';
 import { needsStep, stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerAttempt, requireRoom } from './register-job.js';

@@ -1,6 +1,5 @@
-// Which app a command or a program means.
 import { messagesTo, type Package } from '#workstation';
-import { judgeOwnData } from '../earlier/app-rules.js';
+import { judgeOwnData } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
 import {
@@ -9,11 +8,11 @@ import {
   withoutOwnData,
   type PackageSettings,
 } from '../project/package-settings.js';
-import type { Strings } from '../record/app-spec.js';
 import { requireNoOtherJob, type AppState } from '../record/app-state.js';
 import { readAppState } from '../record/read-app.js';
 import { checkSettings } from '../record/settings.js';
 import { TERMS, type Caller } from '../terms.js';
+import type { AppChoice } from './app-choice.js';
 import { requireName, requireOneNamespace } from './app-name.js';
 import { checkTarget, placeOf, requireTarget } from './target-places.js';
 
@@ -29,20 +28,6 @@ export interface AppRequest {
   readonly usual: { readonly region: string; readonly namespace: string };
   /** Only for a build: what overrides the settings of `package.json`. */
   readonly overrides?: PackageSettings | undefined;
-}
-
-export interface AppChoice {
-  readonly caller: Caller;
-  readonly name: string;
-  readonly settings: PackageSettings;
-  /** The `region` and `namespace`, if the user has chosen them. */
-  readonly scope: Strings;
-  /** The target, if only the job can tell whether the name is a deployment of it. */
-  readonly claimedTarget: string | undefined;
-  /** The usual namespace, if `package.json` overrides it. */
-  readonly ignoredNamespace: string | undefined;
-  /** Describes what `package.json` has under `steppe` besides settings. */
-  readonly ownData: string | undefined;
 }
 
 /** @throws APP_PROJECT_INVALID, APP_SETTING_INVALID */

@@ -4,8 +4,8 @@ import { appError } from '../errors.js';
 import { readPackageSettings, targetsOf, withoutOwnData } from '../project/package-settings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import { TERMS, type Terms } from '../terms.js';
+import type { AppChoice } from './app-choice.js';
 import { serviceName } from './app-name.js';
-import type { AppChoice } from './choose-app.js';
 
 /** Where a deployment of a project is. */
 interface Place {

@@ -2,12 +2,14 @@
 import { BUILD_RULES } from '@steppe/domain/apps/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import type { AllowedValues } from '../project/build-values.js';
 import type { LocalData } from '../project/local-data.js';
-import type { BuildRequest } from '../project/project-build.js';
+import type { PackageSettings } from '../project/package-settings.js';
 import { STAGING } from '../project/project-files.js';
 import type { AppState } from '../record/app-state.js';
+import type { Values } from '../record/stored-values.js';
 import { TERMS, type Terms } from '../terms.js';
 import { rulesInMark, rulesOf, type Rules } from './build-rules.js';
 import { specOfJob } from './spec-of-job.js';
@@ -18,6 +20,13 @@ interface History {
   readonly leastRules: number;
   /** False if only its job says so. */
   readonly isAttested: boolean;
+}
+
+interface Request {
+  readonly project: Package;
+  readonly settings: PackageSettings;
+  readonly values?: Values | undefined;
+  readonly isStaged?: boolean;
 }
 
 /** The rules for one build. */
@@ -36,7 +45,7 @@ const STAGING_MARK = '# Written by steppe deploy -output.\n';
 
 export function findRules(
   { job, spec, record, versions }: AppState,
-  { project, settings, values, isStaged }: BuildRequest,
+  { project, settings, values, isStaged }: Request,
 ): AppRules {
   // A job that is replaced is another app, but one with staged files is this one.
   const before = (spec ?? (isStaged && job !== undefined ? specOfJob(job) : undefined))?.rules;
@@ -77,7 +86,7 @@ function readStaging(project: string): (History & { readonly version: number }) 
 export function requireHistory(
   rules: AppRules,
   app: AppState,
-  { settings }: BuildRequest,
+  { settings }: Request,
   [file]: readonly LocalData[],
 ): void {
   if (rules.filtersFiles || settings.legacy !== undefined || file === undefined) return;
@@ -103,11 +112,4 @@ export function judgeUnfiltered(
     before !== undefined &&
       `the app keeps the entry point and the files that 0.3.0 chose; ${setting('legacy', false)} switches it to the present rules`,
   ].filter((text) => text !== false);
-}
-
-/** 0.3.0 did not read the key `steppe` of `package.json`. For other apps, a problem there is probably a mistyped setting. */
-export function judgeOwnData(problem: string | undefined, version: number | undefined): readonly string[] {
-  if (problem === undefined) return [];
-  if (version !== LEGACY) throw appError('APP_PROJECT_INVALID', `Error in ${problem}`);
-  return [`an app of 0.3.0 ignores this in ${problem}`];
 }

@@ -1,5 +1,6 @@
 // An app keeps the rules by which its first release was built. This is the only place that knows what they were in each release.
 import { APP_META, BUILD_RULES } from '@steppe/domain/apps/internal';
+import { appError } from '../errors.js';
 import type { Strings } from '../record/app-spec.js';
 
 export interface Rules {
@@ -41,3 +42,10 @@ export const rulesInMark = ({ [APP_META.rules]: mark }: Strings): number =>
   mark === undefined
     ? BUILD_RULES.legacy
     : ([BUILD_RULES.present, BUILD_RULES.recorded].find((each) => Number(mark) >= each) ?? BUILD_RULES.earlier);
+
+/** 0.3.0 did not read the key `steppe` of `package.json`. For other apps, a problem there is probably a mistyped setting. */
+export function judgeOwnData(problem: string | undefined, version: number | undefined): readonly string[] {
+  if (problem === undefined) return [];
+  if (version !== BUILD_RULES.legacy) throw appError('APP_PROJECT_INVALID', `Error in ${problem}`);
+  return [`an app of 0.3.0 ignores this in ${problem}`];
+}

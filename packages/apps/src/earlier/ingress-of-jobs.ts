@@ -1,14 +1,13 @@
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, IngressStatus } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { domainsInTags, INGRESS_JOB } from '@steppe/domain/internal';
 import { INGRESS, servedBy } from '../ingress/ingress-settings.js';
-import type { IngressView } from '../ingress/ingress-status.js';
 
 /** Servers of 0.4.0 and earlier have no status of the ingress, so its job and the tags of services stand in. */
 export async function readIngressOfJobs(
   client: ApiClient,
   options: { readonly signal?: AbortSignal },
-): Promise<IngressView> {
+): Promise<Pick<IngressStatus, 'Address' | 'Domains'> & { readonly Namespaces: readonly string[] | undefined }> {
   const all = { namespace: '*', stale: true };
   const [services, Namespaces, instances] = await Promise.all([
     unlessDenied(client.get('/v1/services', all, options)),
@@ -22,12 +21,5 @@ export async function readIngressOfJobs(
       domainsInTags(Tags ?? []).map((Name) => ({ Name, Namespace, App, Taken: false })),
     ),
   );
-  return {
-    Address: instances?.[0]?.Address ?? '',
-    Domains,
-    HasController: false,
-    Namespaces,
-    supportsController: false,
-    unchecked: Domains,
-  };
+  return { Address: instances?.[0]?.Address ?? '', Domains, Namespaces };
 }

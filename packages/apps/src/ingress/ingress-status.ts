@@ -17,7 +17,7 @@ export async function readIngress(
   { namespace = '*', ...options }: { readonly namespace?: string; readonly signal?: AbortSignal } = {},
 ): Promise<IngressView> {
   const status = await unlessMissing(client.get('/v1/steppe/ingress', { namespace, stale: true }, options));
-  return status === undefined
-    ? readIngressOfJobs(client, options)
-    : { ...status, supportsController: true, unchecked: [] };
+  if (status !== undefined) return { ...status, supportsController: true, unchecked: [] };
+  const found = await readIngressOfJobs(client, options);
+  return { ...found, HasController: false, supportsController: false, unchecked: found.Domains };
 }

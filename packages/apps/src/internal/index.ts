@@ -4,12 +4,12 @@
  */
 export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
 export { checkPlan } from '../apply/apply-plan.js';
-export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
+export { hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-app.js';
 export { exportApp } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
+export type { AppChoice } from '../choice/app-choice.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
-export type { AppChoice } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
 export { FAULTY_HELPER, hasFaultyHelper } from '../earlier/helper-version.js';
 export type { Report } from '../events.js';

@@ -44,8 +44,8 @@ export const withSource = (Job: JobInput, style = APP_STYLE): JobContent => ({
 });
 
 /** The fields keep their order. */
-export const jobSource = ({ ID, Name: _, ...fields }: JobInput, style = APP_STYLE): string =>
-  `${named('job', ID ?? '', ...sectionsOf(JOB_WIRE, fields, style))}\n`;
+export const jobSource = ({ ID, ...fields }: JobInput, style = APP_STYLE): string =>
+  `${named('job', ID ?? '', ...sectionsOf(JOB_WIRE, { ...fields, Name: null }, style))}\n`;
 
 function sectionsOf(schema: AnyWireSchema, fields: Fields, style: SourceStyle): readonly string[] {
   const sections: string[] = [];

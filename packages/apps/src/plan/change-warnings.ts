@@ -1,7 +1,7 @@
 // Warnings about a change that need more than the state of its app.
 import type { App } from '@steppe/api';
 import { goQuote, similarWord } from '@steppe/values';
-import type { AppChoice } from '../choice/choose-app.js';
+import type { AppChoice } from '../choice/app-choice.js';
 import type { AppState } from '../record/app-state.js';
 
 /** The counts of a scaling that `package.json` will undo. */

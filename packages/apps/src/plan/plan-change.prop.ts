@@ -19,7 +19,7 @@ import { planAppChange } from './plan-change.js';
 import type { ChangeOf, FullPlan, ReleaseAction } from './plan.js';
 
 const SECRET = 'sesame';
-const viaJson = <T>(value: unknown): T =>
+const viaJson = (value: unknown) =>
   JSON.parse(JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? Number(each) : each)));
 const some = <T>(arbitrary: fc.Arbitrary<T>) => fc.option(arbitrary, { nil: undefined });
 const text = fc
@@ -69,7 +69,7 @@ const deployed = fc
 
 function planOf(app: AppState, change: Step): FullPlan {
   if (change.kind !== 'code') return planAppChange(app, change);
-  const { code, args, domains, workers, cron, values: given, settings } = viaJson<Project>(change.project);
+  const { code, args, domains, workers, cron, values: given, settings } = viaJson(change.project) as Project;
   const uploadOf = (name: string) => `upload::sha256:${code.repeat(64)}/${name}.tar.gz`;
   const build = {
     app,

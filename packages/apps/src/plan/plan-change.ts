@@ -18,7 +18,7 @@ import { requireDerivable, requireProcesses } from '../record/job-rights.js';
 import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';

@@ -5,7 +5,7 @@ import { codeOf } from '../jobs/app-runtime.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { AppSpec, Runtime } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { volumeProblem } from '../volumes/own-volumes.js';
 
 /** Empty for a project without a pre-deploy step. */

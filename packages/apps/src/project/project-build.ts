@@ -1,6 +1,6 @@
 import type { Environment } from '@steppe/runtime/internal';
 import type { Package, Upload } from '#workstation';
-import type { AppChoice } from '../choice/choose-app.js';
+import type { AppChoice } from '../choice/app-choice.js';
 import type { AppRules } from '../earlier/app-rules.js';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import type { Compiling, Placement } from '../native/fit-release.js';
@@ -9,13 +9,13 @@ import type { AppSpec, Artifact, Runtime } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import type { Settings } from '../record/settings.js';
 import type { Values } from '../record/stored-values.js';
-import type { VolumePlan } from '../volumes/app-volumes.js';
+import type { VolumePlan } from '../volumes/volume-names.js';
 import type { AppCommands } from './app-commands.js';
 import type { Framework } from './frameworks.js';
 import type { PackagedApp } from './package-app.js';
 
 /** What the caller of a build can choose, besides the app and its settings. */
-export interface BuildChoices {
+interface BuildChoices {
   /** Replace all values of the app. */
   readonly values?: Values | undefined;
   /** The file of these values, which no release may include. */

@@ -1,12 +1,10 @@
 import type { ApiClient, App, JobHealth, JobRegisterResponse } from '@steppe/api';
-import type { Rollout } from '../apply/await-rollout.js';
-import { EARLIER_SERVERS } from '../earlier/earlier-servers.js';
+import type { Rollout } from '../apply/outcome.js';
 import type { Session } from '../events.js';
 import type { BatchJob } from '../jobs/batch-jobs.js';
 import type { JobContent } from '../jobs/job-source.js';
 import type { Action, FullPlan, ReleaseAction } from '../plan/plan.js';
 import type { AppState } from '../record/app-state.js';
-import { PRESENT_SERVERS } from './present-servers.js';
 
 /** What the servers of a region do for an app. Those of 0.4.0 and earlier keep no record, so their adapter makes up for that. */
 export interface AppServers {
@@ -33,12 +31,9 @@ export interface AppServers {
   completeRecord(client: ApiClient, app: AppState, health: ReadonlyMap<string, JobHealth>): Promise<App>;
 }
 
-export interface HandedRelease {
+interface HandedRelease {
   readonly action: ReleaseAction;
   readonly content: JobContent;
   readonly cronJobs: readonly BatchJob[];
   readonly author: string;
 }
-
-export const serversOf = ({ servers }: AppState): AppServers =>
-  servers === 'present' ? PRESENT_SERVERS : EARLIER_SERVERS;

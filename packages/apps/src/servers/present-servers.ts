@@ -3,7 +3,7 @@ import { unlessMissing } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { messagesTo, watchUntil } from '#workstation';
-import type { Rollout } from '../apply/await-rollout.js';
+import type { Rollout } from '../apply/outcome.js';
 import { planJob, submitting } from '../apply/register-job.js';
 import { withCronReleases } from '../earlier/cron-releases.js';
 import { encodeSpec } from '../earlier/stored-spec.js';

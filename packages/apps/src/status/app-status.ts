@@ -7,7 +7,7 @@ import { APP_TASK } from '../jobs/app-runtime.js';
 import { noSuchApp, releaseAt, type AppState } from '../record/app-state.js';
 import { runningProcesses } from '../record/deployed-job.js';
 import { specOf } from '../record/release-spec.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';

@@ -11,22 +11,23 @@ import { attributes, block } from '../jobs/hcl-text.js';
 import { isFile } from '../project/node-command.js';
 import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { problemText, volumeProblem } from './own-volumes.js';
-import { chooseSource, keyOf, listAppVolumes, randomSource, volumePrefix, volumesNamed } from './volume-names.js';
+import {
+  chooseSource,
+  keyOf,
+  listAppVolumes,
+  randomSource,
+  volumePrefix,
+  volumesNamed,
+  type VolumePlan,
+} from './volume-names.js';
 
 /** The user of sandboxed tasks. */
 const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
 const MAX_FORMER = 20;
 const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
-
-export interface VolumePlan {
-  readonly mounts: readonly VolumeMount[];
-  /** Directories of the project, with the mounts that they lead to. */
-  readonly links: Strings;
-  readonly home: string | undefined;
-}
 
 /** @param volumes - the setting: absolute paths, directories of the project or `~`, by name */
 export function planVolumes(app: AppState, volumes: Strings, project: string, isStaged: boolean): VolumePlan {

@@ -5,7 +5,7 @@ import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { isAppJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 

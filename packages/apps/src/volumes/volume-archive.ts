@@ -9,7 +9,7 @@ import type { Session } from '../events.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
 import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { serversOf } from '../servers/app-servers.js';
+import { serversOf } from '../servers/servers-of.js';
 import { listAppAllocations } from '../status/app-allocations.js';
 import { compressWithLabel, readLabel, type Chunks } from './archive-label.js';
 import { keyOf } from './volume-names.js';

@@ -1,7 +1,15 @@
 import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
 import { parseAppVolume } from '@steppe/domain/internal';
 import { createHash, randomBytes } from 'node:crypto';
+import type { Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
+
+export interface VolumePlan {
+  readonly mounts: readonly VolumeMount[];
+  /** Directories of the project, with the mounts that they lead to. */
+  readonly links: Strings;
+  readonly home: string | undefined;
+}
 
 /** Policies can name only letters, digits and hyphens. The names after it have no `--`, so no two apps share a volume. */
 export const volumePrefix = (app: string): string => `steppe-${app}--`;

@@ -53,7 +53,7 @@ export function volumeType(type: string | undefined): VolumeType | undefined {
 export const canBeHostId = (text: string): boolean =>
   text.length > 1 && isUuid(text.toLowerCase() + '00000000-0000-0000-0000-000000000000'.slice(text.length));
 
-export const listHostVolumes = (client: ApiClient, query: Query): Promise<readonly HostVolumeStub[]> =>
+const listHostVolumes = (client: ApiClient, query: Query): Promise<readonly HostVolumeStub[]> =>
   client.get('/v1/volumes', { ...query, type: 'host' });
 
 export const listCsiVolumes = (client: ApiClient, query: Query): Promise<readonly CSIVolumeListStub[]> =>
