@@ -2,7 +2,7 @@ import type { ApiClient, HostVolumeStub } from '@steppe/api';
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { COMMAND_PART, CRON_PREFIX, STEP_PART } from '@steppe/domain/apps/internal';
 import { SystemClock } from '@steppe/runtime';
-import { retry } from '@steppe/runtime/internal';
+import { retry, withDeadline } from '@steppe/runtime/internal';
 import type { AppChoice } from '../choice/app-choice.js';
 import { readChosenApp } from '../choice/choose-app.js';
 import { requireTarget } from '../choice/target-places.js';
@@ -12,8 +12,10 @@ import { APP_TASK } from '../jobs/app-runtime.js';
 import { listParts, type Part } from '../record/app-parts.js';
 import { noSuchApp, type AppState } from '../record/app-state.js';
 import { TERMS } from '../terms.js';
+import { awaitEnd } from './await-rollout.js';
 
 /** Longer than an instance can take to stop. */
+const END_WAIT_MS = 60_000;
 const WHILE_IN_USE = { backoff: { baseMs: 250, maxMs: 1_000 }, maxAttempts: 60 };
 const OWN_VARIABLE = new RegExp(`^(?:${STEP_PART}|${COMMAND_PART}|${CRON_PREFIX}[\\w-]+|[\\w-]+/${APP_TASK})$`);
 
@@ -59,8 +61,10 @@ export async function planDestruction(
 }
 
 /** Leaves the volumes. */
-export async function destroyApp({ client, report }: Session, { app, parts, variables }: Destruction): Promise<void> {
+export async function destroyApp(session: Session, { app, parts, variables, doomed }: Destruction): Promise<void> {
+  const { client, report } = session;
   const { name, job, record } = app;
+  if (doomed.length > 0) await endJobs(session, [...parts, ...(job === undefined ? [] : [job])]);
   // A job that has not been purged yet can launch another.
   for (let left = parts; left.length > 0; left = await listParts(client, name))
     for (const { ID: id } of left) await unlessMissing(client.delete('/v1/job/{id}', { id, purge: true }));
@@ -75,6 +79,17 @@ export async function destroyApp({ client, report }: Session, { app, parts, vari
   else if (record.ModifyIndex > 0) await unlessMissing(client.delete('/v1/steppe/app/{name}', { name }));
 }
 
+/** A purge hides the allocations at once, so their volumes would be deleted under them. */
+async function endJobs(session: Session, jobs: readonly Part[]): Promise<void> {
+  for (const { ID: id } of jobs.filter(({ Stop, Status }) => !Stop && Status !== 'dead'))
+    await unlessMissing(session.client.delete('/v1/job/{id}', { id }));
+  const limit = { clock: new SystemClock(), timeoutMs: END_WAIT_MS, signals: [session.signal] };
+  await withDeadline(limit, async (signal) => {
+    for (const { ID } of jobs) await awaitEnd({ ...session, signal }, ID);
+    // The data is to be deleted, however this wait ends.
+  }).catch(() => undefined);
+}
+
 /** A token that may not list jobs does not see the launches, which would go on running. */
 async function requireAllLaunches(client: ApiClient, parts: readonly Part[]): Promise<void> {
   for (const { ID: id } of parts.filter(({ ParentID }) => ParentID === '')) {
@@ -87,7 +102,7 @@ async function requireAllLaunches(client: ApiClient, parts: readonly Part[]): Pr
   }
 }
 
-/** The instances use the volume until they have stopped. */
+/** Another job may use the volume until it has stopped. */
 export function deleteAppVolume(client: ApiClient, id: string): Promise<unknown> {
   let wasInUse = false;
   return retry({ ...WHILE_IN_USE, clock: new SystemClock(), isRetryable: () => wasInUse }, async () => {

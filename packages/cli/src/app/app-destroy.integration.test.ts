@@ -45,6 +45,7 @@ test('jobs, variables and volumes with similar names stay', async () => {
     await shop.addVolume(name);
   await shop.addVolume(DATA, await shop.server.addNode(), 'team');
   expect((await shop.succeed('app destroy -yes -volumes')).changes).toEqual([
+    'stop shop',
     `delete ${VALUES}`,
     'purge shop',
     `delete ${DATA}`,
@@ -131,7 +132,7 @@ test.each([
   shop.intercept[`DELETE ${path}`] = broken;
   const { requests, ...result } = await shop.run('app destroy -yes -volumes');
   expect(result).toMatchObject({
-    ...refusal(`Error deleting the volume ${DATA}`, [`delete ${VALUES}`, 'purge shop']),
+    ...refusal(`Error deleting the volume ${DATA}`, ['stop shop', `delete ${VALUES}`, 'purge shop']),
     out: 'Destroyed the app shop.\n',
   });
   expect(requests.filter((each) => each.method === 'DELETE' && each.path === path).map(({ query }) => query)).toEqual(
@@ -139,11 +140,19 @@ test.each([
   );
 });
 
-// A purge removes the allocations at once, so the servers take the volume for unused while its instance is still stopping.
-test.failing('a volume is not deleted under an instance that still runs', async () => {
+test('a volume is deleted only after the instances have ended', async () => {
   const shop = await Shop.deployed(WITH_VOLUME);
   shop.node.lingers = true;
-  expect((await shop.run('app destroy -yes -volumes')).changes).not.toContain(`delete ${DATA}`);
+  let whileRunning: readonly string[] = [];
+  shop.intercept['GET /v1/job/shop/allocations'] = async ({ query }) => {
+    if (!shop.node.lingers || query['index'] === undefined || Number(query['index']) === 0) return undefined;
+    whileRunning = [...shop.changes];
+    shop.node.lingers = false;
+    await shop.server.settle();
+    return undefined;
+  };
+  expect((await shop.succeed('app destroy -yes -volumes')).changes.at(-1)).toBe(`delete ${DATA}`);
+  expect(whileRunning).toEqual(['stop shop']);
 });
 
 test('nothing is deleted after a request has failed', async () => {

@@ -88,3 +88,10 @@ test('a changed or aborted download leaves no file', async () => {
   await expect(fetchNodeArchive('22.3.0', X64, aborting)).rejects.toThrow(/^enough$/);
   expect(readdirSync(options.environment.XDG_CACHE_HOME, { recursive: true }).join()).not.toContain('.tar.gz');
 });
+
+test('mirrors do not share a cache, and that of Steppe precedes that of nvm', async () => {
+  const [first, second] = [using(mirror), writeNodeMirror([{ version: '22.1.0', platforms: [X64] }])];
+  await fetchNodeArchive('22.3.0', X64, first);
+  const other = using(second, { XDG_CACHE_HOME: first.environment.XDG_CACHE_HOME, NVM_NODEJS_ORG_MIRROR: mirror });
+  await expect(fetchNodeArchive('22.3.0', X64, other)).rejects.toThrow('The mirror may not have');
+});

@@ -52,3 +52,7 @@ test('a syntax error quotes no token', () => {
     /yml cannot be read, or has a syntax error$/,
   );
 });
+
+test('a directory above the project counts only if it is a workspace', () => {
+  expect(read({ 'package.json': '{}', '.npmrc': LOGIN }).settings).toEqual({});
+});
