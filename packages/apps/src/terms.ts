@@ -18,6 +18,10 @@ export interface Terms {
   readonly deployAnew: string;
   readonly givenEntry: string;
   readonly staticPort: string;
+  readonly start: string;
+  /** When the app was read, and how to repeat that. */
+  readonly since: string;
+  readonly again: string;
   readonly useOwnName: (name: string) => string;
   readonly useOwnNamespace: string;
   readonly separateOrAdopt: string;
@@ -45,6 +49,9 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     deployAnew: '`steppe deploy -new-volumes`',
     givenEntry: '-entry, which lasts until -entry= resets it,',
     staticPort: '`steppe deploy -port`',
+    start: '`steppe app start`',
+    since: 'since this command started',
+    again: 'run it again',
     useOwnName: () => 'leave out -name',
     useOwnNamespace: 'leave out -namespace',
     separateOrAdopt: 'Leave out -name or -target. If it does belong there, deploy it once with both and -force.',
@@ -62,6 +69,9 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     deployAnew: 'a change of code with "newVolumes"',
     givenEntry: `${keyInManifest('entry')}, which lasts until an empty one resets it,`,
     staticPort: keyInManifest('port'),
+    start: 'A change of the kind "start"',
+    since: 'since it was read',
+    again: 'call readApp again',
     useOwnName: (name) => `pass "${name}" to readApp`,
     useOwnNamespace: 'give the client another namespace',
     separateOrAdopt:

@@ -9,6 +9,7 @@ import type { AppEvent, Session } from '../events.js';
 import { requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { withSource } from '../jobs/job-source.js';
+import { kindOf } from '../plan/describe-changes.js';
 import type { FullPlan, Plan, ReleaseAction } from '../plan/plan.js';
 import { releaseOf } from '../plan/spec-of-build.js';
 import type { ProjectBuild } from '../project/project-build.js';
@@ -72,11 +73,10 @@ const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput):
 async function completeRelease(session: Session, app: AppState, action: ReleaseAction): Promise<ReleaseAction> {
   if (action.build === undefined) return action;
   const { runtime } = action.spec;
-  const withBuild = (build: ProjectBuild): ReleaseAction => ({
-    ...action,
-    build,
-    ...releaseOf(build, runtime.storedKeys),
-  });
+  const withBuild = (build: ProjectBuild): ReleaseAction => {
+    const { spec, job } = releaseOf(build, runtime.storedKeys);
+    return { ...action, build, spec, job, kind: kindOf(app.spec, spec) };
+  };
   const build = await compileModules(session, action.build, runtime);
   const compiled = withBuild(build);
   // The servers may refuse one, which should happen before anything has changed.
@@ -106,7 +106,7 @@ async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> 
       written = await client.put(`/v1/steppe/app/{name}/${action.type}`, { name: app.name });
       break;
     case 'version':
-      written = await registerJob(client, { Job: action.job }, app.job?.JobModifyIndex ?? 0);
+      written = await registerJob(client, { Job: action.job }, app.job?.JobModifyIndex ?? 0, app.caller);
       break;
     case 'release': {
       const cronJobs = await prepareRelease(session, app, action);

@@ -8,8 +8,7 @@ import { messagesTo, placementFailures, watchUntil } from '#workstation';
 import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
 import type { AppState } from '../record/app-state.js';
-import { isSameReleaseJob, readJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/servers-of.js';
+import { readJob } from '../record/deployed-job.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome, Rollout } from './outcome.js';
@@ -28,7 +27,7 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
     return { outcome: { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` } };
   if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
   const own = await awaitDeployment(session, name, version);
-  const revert = own?.Status === 'failed' ? await awaitRevert(session, app, own) : undefined;
+  const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
   judgeHelper(job).forEach(warn);
   if (own !== undefined && own.Status !== 'successful')
     return { outcome: await readFailure(session.client, job, own, revert), isReverted: revert !== undefined };
@@ -44,22 +43,14 @@ interface Revert {
   readonly status: Deployment['Status'];
 }
 
-/** The servers write a revert together with the failure, as the next version, which repeats the last stable one. */
-async function awaitRevert(
-  session: Session,
-  app: AppState,
-  { JobID: id, JobVersion }: Deployment,
-): Promise<Revert | undefined> {
+/** The servers write a revert in the transaction of the failure, as the next version, which repeats the last stable one. */
+async function awaitRevert(session: Session, failed: Deployment): Promise<Revert | undefined> {
   const { client, report } = session;
+  const { JobID: id, JobVersion, ModifyIndex } = failed;
   const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', { id })))?.Versions ?? [];
   const next = versions.find(({ Version }) => Version === JobVersion + 1);
   const stable = versions.find(({ Version, Stable, Stop }) => Version < JobVersion && Stable && !Stop);
-  if (next === undefined || stable === undefined) return undefined;
-  if (!isSameReleaseJob(next, stable)) {
-    // Admission rules can change it.
-    const record = await serversOf(app).readRecord(client, app);
-    if (!record?.Releases.some(({ Version, Automatic }) => Version === next.Version && Automatic)) return undefined;
-  }
+  if (next === undefined || stable === undefined || next.JobModifyIndex > ModifyIndex) return undefined;
   report({ type: 'notice', message: `Version ${JobVersion} has failed; waiting for the revert` });
   await watchUntil(
     session,

@@ -8,6 +8,7 @@ import { appError } from '../errors.js';
 import type { BatchJob } from '../jobs/batch-jobs.js';
 import { withSource, type JobContent } from '../jobs/job-source.js';
 import { readJob } from '../record/deployed-job.js';
+import { TERMS, type Caller } from '../terms.js';
 
 export function planJob(client: ApiClient, Job: JobInput): Promise<JobPlanResponse> {
   const id = Job.ID ?? '';
@@ -28,8 +29,13 @@ export async function requireRoom(client: ApiClient, job: JobInput, withoutCanar
 }
 
 /** @param index - the modify index of the job that it is based on; 0 if there was none @throws APP_CHANGED */
-export const registerJob = (client: ApiClient, content: JobContent, index: number): Promise<JobRegisterResponse> =>
-  submitting(client.put('/v1/jobs', {}, { ...content, EnforceIndex: true, JobModifyIndex: index }));
+export const registerJob = (
+  client: ApiClient,
+  content: JobContent,
+  index: number,
+  caller: Caller = 'command',
+): Promise<JobRegisterResponse> =>
+  submitting(client.put('/v1/jobs', {}, { ...content, EnforceIndex: true, JobModifyIndex: index }), caller);
 
 /** Registers the next version of a part. @returns that version; `undefined` if another has come first */
 export async function registerAttempt(
@@ -48,10 +54,11 @@ export async function registerAttempt(
 }
 
 /** Explains the failure of a request that writes a job. @throws APP_CHANGED */
-export const submitting = (request: Promise<JobRegisterResponse>): Promise<JobRegisterResponse> =>
+export const submitting = (request: Promise<JobRegisterResponse>, caller: Caller): Promise<JobRegisterResponse> =>
   request.catch((cause: unknown) => {
+    const { since, again } = TERMS[caller];
     if (isRefusal(cause, 'JOB_INDEX_ENFORCED'))
-      throw appError('APP_CHANGED', 'Error submitting job: it has changed since this command started; run it again', {
+      throw appError('APP_CHANGED', `Error submitting job: it has changed ${since}; ${again}`, {
         cause,
       });
     throw new Error(`Error submitting job: ${errorMessage(cause)}`, { cause });

@@ -12,6 +12,7 @@ import { needsStep, stepDigest, stepLine } from '../plan/step-identity.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
 import { serversOf } from '../servers/servers-of.js';
+import { TERMS } from '../terms.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 import { readPart, registerAttempt, requireRoom } from './register-job.js';
@@ -37,6 +38,7 @@ export async function runReleaseStep(
 ): Promise<Outcome | undefined> {
   const { client, report, signal } = session;
   const { runtime } = spec;
+  const { since, again } = TERMS[app.caller];
   if (build === undefined) return undefined;
   const [line, id] = [stepLine(build), stepId(app.name)];
   if (line === '') return undefined;
@@ -63,10 +65,7 @@ export async function runReleaseStep(
     hasWaited = isActive;
     if (isActive) continue;
     if ((await readJob(client, app.name))?.JobModifyIndex !== app.job?.JobModifyIndex)
-      throw appError(
-        'APP_CHANGED',
-        'The app has changed since this command started. Nothing was deployed; run it again.',
-      );
+      throw appError('APP_CHANGED', `The app has changed ${since}. Nothing was deployed; ${again}.`);
     const attempt = releaseJob(runtime, build.helper, line, {
       [APP_META.step]: digest,
       [APP_META.started]: new Date().toISOString(),

@@ -11,6 +11,7 @@ import { listParts } from '../record/app-parts.js';
 import type { Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { ITEM_KEY, requireValues, type Items } from '../record/stored-values.js';
+import { TERMS } from '../terms.js';
 
 /** A job that refers to a new item may be about to be registered, by another deployment or from `-output`. */
 const GRACE_MS = 3_600_000;
@@ -45,12 +46,13 @@ export async function storeInitialValues(
   { keys, items }: { readonly keys: Strings; readonly items: Items },
 ): Promise<void> {
   const { name, record } = app;
+  const { since, again } = TERMS[app.caller];
   await addItems(client, app, variablePath(name), revealed(items));
   await client
     .put('/v1/steppe/app/{name}', { name, cas: record.ModifyIndex }, { InitialValues: keys })
     .catch((cause: unknown) => {
       throw statusOf(cause) === 409
-        ? appError('APP_CHANGED', 'The app has changed since this command started; run it again', { cause })
+        ? appError('APP_CHANGED', `The app has changed ${since}; ${again}`, { cause })
         : cause;
     });
 }

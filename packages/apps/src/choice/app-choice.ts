@@ -7,6 +7,8 @@ export interface AppChoice {
   readonly caller: Caller;
   readonly name: string;
   readonly settings: PackageSettings;
+  /** The keys of those that are not from `package.json`. */
+  readonly overridden: readonly string[];
   /** The `region` and `namespace`, if the user has chosen them. */
   readonly scope: Strings;
   /** The target, if only the job can tell whether the name is a deployment of it. */

@@ -34,7 +34,9 @@ export interface AppRequest {
 export function chooseApp(request: AppRequest, report: Report): AppChoice {
   const { caller, project: written, target, usual, overrides } = request;
   const [terms, warn] = [TERMS[caller], messagesTo(report, 'warning')];
-  const project = written !== undefined && target === undefined ? withoutOwnData(written) : written;
+  // Only commands existed in 0.3.0, and a program may not listen for warnings.
+  const isLenient = caller === 'command' && target === undefined;
+  const project = written !== undefined && isLenient ? withoutOwnData(written) : written;
   const own = project === undefined ? {} : readPackageSettings(project, target);
   const name = request.name ?? (project && placeOf(project, target).name);
   if (name === undefined)
@@ -64,6 +66,7 @@ export function chooseApp(request: AppRequest, report: Report): AppChoice {
     caller,
     name,
     settings,
+    overridden: Object.keys(overrides ?? {}),
     scope: { ...(usual.region !== '' && { region: usual.region }), ...(namespace !== '' && { namespace }) },
     claimedTarget,
     ignoredNamespace,

@@ -28,11 +28,11 @@ export const EARLIER_SERVERS: AppServers = {
   checkDomains: () => Promise.resolve(),
   readRecord: () => Promise.resolve(undefined),
   updateRecord: () => Promise.resolve(),
-  submitRelease(client, { name: id, job }, { action: { revertOf }, content }) {
+  submitRelease(client, { name: id, job, caller }, { action: { revertOf }, content }) {
     if (revertOf === undefined || revertOf === job?.Version)
-      return registerJob(client, content, job?.JobModifyIndex ?? 0);
+      return registerJob(client, content, job?.JobModifyIndex ?? 0, caller);
     const request = { JobID: id, JobVersion: revertOf, EnforcePriorVersion: job?.Version ?? 0 };
-    return submitting(client.put('/v1/job/{id}/revert', { id }, request));
+    return submitting(client.put('/v1/job/{id}/revert', { id }, request), caller);
   },
   async settleCronTasks(session, { app }, { outcome: { status, deployment }, isReverted }) {
     const isAbandoned = status === 'cancelled' || (deployment !== undefined && !isReverted);

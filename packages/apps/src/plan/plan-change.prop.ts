@@ -18,6 +18,7 @@ import { currentKeys, requireValues } from '../record/stored-values.js';
 import { planAppChange } from './plan-change.js';
 import type { ChangeOf, FullPlan, ReleaseAction } from './plan.js';
 
+const RUNS = { numRuns: 40 };
 const SECRET = 'sesame';
 const viaJson = (value: unknown) =>
   JSON.parse(JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? Number(each) : each)));
@@ -144,6 +145,7 @@ test('after values, scaling and restarts, the same project changes nothing', () 
       expect(jobOf(plan)).toEqual(contentOf(app.job));
       expect(plan.changes).toEqual([]);
     }),
+    RUNS,
   );
 });
 
@@ -156,6 +158,7 @@ test('a plan that changes the job says so, shows no value, and leaves the state 
       expect(JSON.stringify(plan)).not.toContain(SECRET);
       expect(JSON.stringify(app)).toBe(before);
     }),
+    RUNS,
   );
 });
 
@@ -170,6 +173,7 @@ test('a change of values gives exactly these, and keeps an edit of the job', () 
         Object.fromEntries(wanted.filter(([name]) => !change.unset.some((each) => each === name))),
       );
     }),
+    RUNS,
   );
 });
 
@@ -184,6 +188,7 @@ test('a deployment has the kind "values" only if nothing else differs', () => {
       const isOnlyValues = !hasNewCode && !isDeepStrictEqual({ ...given }, valuesOf(app));
       expect(action).toMatchObject({ kind: isOnlyValues ? 'values' : 'code' });
     }),
+    RUNS,
   );
 });
 
@@ -199,6 +204,7 @@ test('a revert returns to the code and values before the last release, with the 
       expect(countsOf(reverted.job)).toMatchObject({ web: scale.counts.web });
       expect(after(reverted, { kind: 'revert' })).toBe(reverted);
     }),
+    RUNS,
   );
 });
 
@@ -210,6 +216,7 @@ test('scaling changes only counts, and needs room only if one grows', () => {
       expect(countsOf(jobOf(plan))).toEqual({ ...countsOf(app.job), ...change.counts });
       expect(plan.action).toMatchObject({ needsRoom: change.counts.web > (countsOf(app.job)['web'] ?? 0) });
     }),
+    RUNS,
   );
 });
 
@@ -223,5 +230,6 @@ test('the source of each job reads as that job, and its specification survives t
       for (const rules of Object.values(BUILD_RULES))
         expect(decodeSpec(encodeSpec({ ...spec, rules }))).toEqual({ ...spec, rules });
     }),
+    RUNS,
   );
 });

@@ -1,5 +1,6 @@
 import type { App, Job } from '@steppe/api';
 import { APP_META } from '@steppe/domain/apps/internal';
+import { isObject } from '@steppe/values/internal';
 import { appError } from '../errors.js';
 import { withValues } from '../jobs/service-job.js';
 import { frameworkNamed } from '../project/frameworks.js';
@@ -72,10 +73,12 @@ function draftOf(app: AppState, change: Change): Draft {
     case 'code':
       return draftCode(app, change.build);
     case 'values':
+      if (!Array.isArray(change.unset ?? [])) throw appError('APP_SETTING_INVALID', '"unset" must be a list of names');
       return draftValues(app, new Map(Object.entries(change.set ?? {})), change.unset ?? []);
     case 'revert':
       return draftRevert(requireDeployed(app), change.to);
     case 'scale':
+      if (!isObject(change.counts)) throw appError('APP_SETTING_INVALID', 'A scaling needs "counts", by process');
       return draftScale(requireDeployed(app), change.counts);
     case 'restart':
       return draftRestart(requireDeployed(app));
@@ -102,7 +105,7 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
   const compiled = new Set(build.compiling?.compilations.map(({ module }) => module.name));
   const removed = Object.keys(before).filter((name) => !Object.hasOwn(keys, name));
   return {
-    action: { type: 'release', kind: compiled.size > 0 ? 'code' : kindOf(app.spec, spec), spec, job, items, build },
+    action: { type: 'release', kind: kindOf(app.spec, spec), spec, job, items, build },
     changes: [
       ...(app.hasFailed && describeChanges(app.spec, spec).length === 0 ? [RECOVERS] : []),
       ...(isRewritten ? [REWRITTEN] : []),
@@ -150,9 +153,10 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
   // Otherwise this may repeat a command that was interrupted, whose rollout is then awaited.
   if (changed.length === 0 && (job.Stable || job.Stop))
     return { action: { type: 'none' }, warnings, remark: 'The app has these values already.' };
+  const copy = changed.length === 0 ? job : withValues(job, keys);
   const next = { ...spec, runtime: { ...spec.runtime, storedKeys: keys } };
   return {
-    action: { type: 'release', kind: 'values', spec: next, job: withValues(job, keys), items },
+    action: { type: 'release', kind: 'values', spec: next, job: copy, items },
     warnings: [...warnings, ...judgeCronSource(job, spec)],
   };
 }
@@ -200,8 +204,8 @@ function draftScale({ job, spec, record }: DeployedApp, counts: Readonly<Record<
 }
 
 /** A new version replaces the instances as an update does, behind a canary and without the command. */
-function draftRestart({ job, spec, readAtMs }: DeployedApp): Draft {
-  if (job.Stop) throw appError('APP_REFUSED', 'The app is stopped. `steppe app start` starts it.');
+function draftRestart({ job, spec, readAtMs, caller }: DeployedApp): Draft {
+  if (job.Stop) throw appError('APP_REFUSED', `The app is stopped. ${TERMS[caller].start} starts it.`);
   const names = spec.processes.filter(({ count }) => count > 0).map(({ name }) => name);
   if (names.length === 0) return { action: { type: 'none' }, remark: 'The app has no instance to restart.' };
   const Meta = { ...job.Meta, [APP_META.restarted]: new Date(readAtMs).toISOString() };

@@ -11,7 +11,7 @@ import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
 import type { AppState } from '../record/app-state.js';
 import { settingsOf } from '../record/settings.js';
-import { currentKeys, valuesAt } from '../record/stored-values.js';
+import { checkValues, currentKeys, valuesAt } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';
 import { TERMS, type Terms } from '../terms.js';
 import { findUpload } from '../uploads/earlier-upload.js';
@@ -46,6 +46,7 @@ export async function buildProject(session: Session, app: AppState, request: Bui
   const [rules, terms, warn] = [findRules(app, request), TERMS[app.caller], messagesTo(session.report, 'warning')];
   const context = { ...session, app, request, rules, terms, warn };
   requireReplaceable(context);
+  checkValues(values ?? new Map(), terms);
   const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
   const installation = readInstallation(project);
   const commit = await readCommit(project.directory, environment);
@@ -75,7 +76,9 @@ export async function buildProject(session: Session, app: AppState, request: Bui
 
   const hasNodeOptions = values?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
   const replaced = Object.keys(volumes.links);
-  const packaged = packageApp(installation, commands, { entry, rules, terms, replaced, hasNodeOptions });
+  const isEntryInFile = chosen.entry !== undefined && !request.overridden.includes('entry');
+  const entryTerms = isEntryInFile ? TERMS.program : terms;
+  const packaged = packageApp(installation, commands, { entry, rules, terms: entryTerms, replaced, hasNodeOptions });
   requireHistory(rules, app, request, packaged.release.localData);
   const run = chosen.run ?? chooseRun(rules, targets, packaged, entry === undefined ? commands.start : undefined);
   const settings = settingsOf({ ...chosen, run }, kept.spec);

@@ -5,7 +5,7 @@ import { appError } from '../errors.js';
 import { splitStored } from '../jobs/task-env.js';
 import { frameworkNamed } from '../project/frameworks.js';
 import { isEmbedded } from '../project/value-warnings.js';
-import { TERMS } from '../terms.js';
+import { TERMS, type Terms } from '../terms.js';
 import type { Strings } from './app-spec.js';
 import { requireKnown, type AppState } from './app-state.js';
 
@@ -27,6 +27,19 @@ export function currentKeys({ name, job, spec, record }: AppState): Strings {
   return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
 }
 
+/** @throws APP_SETTING_INVALID */
+export function checkValues(values: Values, terms: Terms): void {
+  for (const [name, value] of values) {
+    if (name === 'PORT')
+      throw appError('APP_SETTING_INVALID', `The job sets PORT. ${terms.staticPort} chooses a static port`);
+    if (!/^[\w.-]+$/.test(name) || typeof value !== 'string')
+      throw appError(
+        'APP_SETTING_INVALID',
+        'Each value must be a string, with a name of letters, digits and underscores',
+      );
+  }
+}
+
 /** Gives each changed value a new item. @throws APP_SETTING_INVALID */
 export function assignItems(
   { items: stored = {}, readAtMs, caller }: Pick<AppState, 'items' | 'readAtMs' | 'caller'>,
@@ -37,16 +50,12 @@ export function assignItems(
       .toReversed()
       .map(([key, value]) => [`${ITEM_KEY.exec(key)?.[1]}=${value.reveal()}`, key]),
   );
-  const all = Array.from(values, ([name, value]) => {
-    if (name === 'PORT')
-      throw appError('APP_SETTING_INVALID', `The job sets PORT. ${TERMS[caller].staticPort} chooses a static port`);
-    if (!/^[\w.-]+$/.test(name) || typeof value !== 'string')
-      throw appError(
-        'APP_SETTING_INVALID',
-        'Each value must be a string, with a name of letters, digits and underscores',
-      );
-    return { name, value, key: known.get(`${name}=${value}`) ?? `${name}-${readAtMs}` };
-  });
+  checkValues(values, TERMS[caller]);
+  const all = Array.from(values, ([name, value]) => ({
+    name,
+    value,
+    key: known.get(`${name}=${value}`) ?? `${name}-${readAtMs}`,
+  }));
   return {
     keys: Object.fromEntries(all.map(({ name, key }) => [name, key])),
     items: Object.fromEntries(all.map(({ key, value }) => [key, new Secret(value)])),

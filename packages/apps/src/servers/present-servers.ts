@@ -28,7 +28,7 @@ export const PRESENT_SERVERS: AppServers = {
   async updateRecord(client, { name }, changes) {
     await client.put('/v1/steppe/app/{name}', { name }, changes);
   },
-  submitRelease(client, { name, job }, { action: { spec, kind, revertOf, build }, content, cronJobs, author }) {
+  submitRelease(client, { name, job, caller }, { action: { spec, kind, revertOf, build }, content, cronJobs, author }) {
     const release = {
       ...content,
       Kind: kind,
@@ -39,7 +39,7 @@ export const PRESENT_SERVERS: AppServers = {
       CronJobs: cronJobs.map((each) => each.job),
       Spec: encodeSpec(spec),
     };
-    return submitting(client.put('/v1/steppe/app/{name}/releases', { name }, release));
+    return submitting(client.put('/v1/steppe/app/{name}/releases', { name }, release), caller);
   },
   settleCronTasks: awaitCronTasks,
   completeRecord: withCronReleases,

@@ -35,6 +35,28 @@ test.each([
   expect(shop.changes).toEqual([]);
 });
 
+test('a program gets no leniency for an app of 0.3.0, and clear refusals of odd arguments', async () => {
+  const shop = await Shop.deployed({ legacy: true });
+  const values = { N: 1 as never };
+  await expect(deploy(shop, 'shop', { values })).rejects.toMatchObject(refused('APP_SETTING_INVALID', 'be a string'));
+  const app = await readApp(shop.client(), 'shop');
+  expect(() => planChange(app, { kind: 'scale' } as never)).toThrow('needs "counts"');
+  expect(() => planChange(app, { kind: 'values', unset: 'KEY' as never })).toThrow('"unset" must be a list');
+  await shop.succeed('app scale 2');
+  await expect(applyPlan(shop.client(), planChange(app, { kind: 'restart' }))).rejects.toThrow('call readApp again');
+  shop.configure({ legacy: true, memroy: 512 });
+  await expect(deploy(shop, 'shop', {})).rejects.toMatchObject(refused('APP_PROJECT_INVALID', 'steppe.memroy'));
+});
+
+test.each([
+  ['entry', 'absent.js', '-entry=absent.js'],
+  ['healthyDeadline', '3s', '-healthy-deadline=3s'],
+])('a command names the key %s or its flag, whichever has the wrong value', async (key, value, flag) => {
+  const shop = await Shop.create({ [key]: value });
+  expect((await shop.run('deploy')).error).toContain(`"${key}" under "steppe" in package.json`);
+  expect((await shop.run(`deploy ${flag}`)).error).toMatch(new RegExp(`^${flag.split('=')[0]}`));
+});
+
 test('an app with another name belongs to the target that either of them has recorded', async () => {
   const shop = await Shop.create(TARGETS);
   await deploy(shop, 'pr-7', { target: 'staging' });
