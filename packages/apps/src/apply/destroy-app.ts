@@ -81,7 +81,9 @@ export async function destroyApp(session: Session, { app, parts, variables, doom
 
 /** A purge hides the allocations at once, so their volumes would be deleted under them. */
 async function endJobs(session: Session, jobs: readonly Part[]): Promise<void> {
-  for (const { ID: id } of jobs.filter(({ Stop, Status }) => !Stop && Status !== 'dead'))
+  const live = jobs.filter(({ Status }) => Status !== 'dead');
+  if (live.length > 0) session.report({ type: 'notice', message: 'Waiting for the instances to end' });
+  for (const { ID: id } of live.filter(({ Stop }) => !Stop))
     await unlessMissing(session.client.delete('/v1/job/{id}', { id }));
   const limit = { clock: new SystemClock(), timeoutMs: END_WAIT_MS, signals: [session.signal] };
   await withDeadline(limit, async (signal) => {

@@ -73,8 +73,7 @@ function draftOf(app: AppState, change: Change): Draft {
     case 'code':
       return draftCode(app, change.build);
     case 'values':
-      if (!Array.isArray(change.unset ?? [])) throw appError('APP_SETTING_INVALID', '"unset" must be a list of names');
-      return draftValues(app, new Map(Object.entries(change.set ?? {})), change.unset ?? []);
+      return draftValues(app, ...checkedValues(change));
     case 'revert':
       return draftRevert(requireDeployed(app), change.to);
     case 'scale':
@@ -123,6 +122,14 @@ function describeStep(app: AppState, spec: AppSpec, build: ProjectBuild, compile
   if (stepLine(build) === '' || !serversOf(app).knowsSteps) return [];
   if (needsStep(app, spec, build)) return ['The pre-deploy step runs'];
   return compiles ? ['The pre-deploy step runs if that changes the code'] : [];
+}
+
+function checkedValues({ set, unset }: Extract<Change, { kind: 'values' }>): readonly [Values, readonly string[]] {
+  const [given, names] = [set ?? {}, unset ?? []];
+  if (!isObject(given)) throw appError('APP_SETTING_INVALID', '"set" must be an object of values');
+  if (!Array.isArray(names) || names.some((name) => typeof name !== 'string'))
+    throw appError('APP_SETTING_INVALID', '"unset" must be a list of names');
+  return [new Map(Object.entries(given)), names];
 }
 
 function draftValues(app: AppState, set: Values, unset: readonly string[]): Draft {
