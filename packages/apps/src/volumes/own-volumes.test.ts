@@ -73,6 +73,7 @@ test('only new volumes have names that differ between namespaces', () => {
   const sources = ['default', 'a', 'b'].map((namespace) => chooseSource(appWith({ namespace }), 'data', false));
   expect(new Set(sources).size).toBe(3);
   for (const source of sources) expect([isVolumeOf('steppe-shop--', source), keyOf(source)]).toEqual([true, 'data']);
-  for (const changes of [{ versions: [JOB] }, { volumes: [READY] }, { record: recorded('v') }, { servers: 'earlier' }])
+  for (const changes of [{ versions: [JOB] }, { volumes: [READY] }, { record: recorded('v') }])
     expect(chooseSource(appWith(changes), 'data', false)).toBe(DATA);
+  expect(chooseSource(appWith({}), 'data', true)).toBe(DATA);
 });

@@ -33,8 +33,8 @@ test('a node that ignores halt_restarts is named', () => {
 
 test.each([
   [
-    { value: { version: '3.7.1', settings: { driver: 'exec', source: 'traefik', namespaces: ['shop'] } } },
-    [{ remedy: expect.stringContaining('-namespace=shop -update') }],
+    { value: { version: '3.7.1', replacement: { release: '3.7.9', advice: 'Update it.' } } },
+    [{ cause: expect.stringContaining('3.7.1, and releases before 3.7.9'), remedy: 'Update it.' }],
   ],
   [{ value: { version: '9.0.0' } }, []],
   [{ missing: 'denied' }, [{ reason: 'denied' }]],
