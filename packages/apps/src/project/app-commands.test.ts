@@ -106,3 +106,10 @@ test('a target has the settings of the project, but not its name or domain', () 
   expect(readPackageSettings(own, 'staging')).toEqual({ count: 1, memory: 512 });
   expect(() => readPackageSettings(own, 'test')).toThrow('no target "test" under steppe.targets; it has staging');
 });
+
+test.each([
+  [{ processes: { web: 'node a.js' } }, 'not one of "processes"'],
+  [{ web: false }, 'needs "processes" or "cron"'],
+])('the settings %j are refused', (steppe, text) => {
+  expect(() => read({}, { steppe })).toThrow(text);
+});

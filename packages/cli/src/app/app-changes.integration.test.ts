@@ -106,7 +106,8 @@ test('a stopped app stays stopped through every change, and starts with the newe
   });
   expect(stops()).toEqual([true, true, true]);
   expect(await shop.run('app restart')).toMatchObject(refusal('The app is stopped'));
-  for (const line of ['deploy -cpu=7', 'app revert', 'app scale 3', 'app env set KEY=new']) {
+  // A stopped app needs no room.
+  for (const line of ['deploy -memory=99999', 'app revert', 'app scale 3', 'app env set KEY=new']) {
     expect((await shop.succeed(line)).out).toContain('when it starts again');
     expect(stops()).toEqual([true, true, true]);
   }

@@ -25,9 +25,13 @@ test('the list shows only public values, unless it is asked to reveal them', asy
 
 test('without a framework nothing is public, and the names need no right to the values', async () => {
   const shop = await Shop.deployed();
-  await shop.succeed('app env set VITE_A=a');
+  await shop.succeed('app env set VITE_A=a NODE_AUTH_TOKEN=b');
   shop.intercept[`GET /v1/var/${VALUES}`] = denied;
-  expect(rows(await shop.succeed('app env list'))).toEqual(['KEY=(hidden)', 'VITE_A=(hidden)']);
+  expect(rows(await shop.succeed('app env list'))).toEqual([
+    'KEY=(hidden)',
+    'NODE_AUTH_TOKEN=(hidden)',
+    'VITE_A=(hidden)',
+  ]);
   expect(await shop.run('app env list -reveal')).toMatchObject(refusal('Permission denied'));
 });
 

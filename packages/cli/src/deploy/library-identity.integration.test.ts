@@ -73,9 +73,9 @@ test('an app with another name belongs to the target that either of them has rec
   await shop.succeed('app status -name=store -target=staging');
 });
 
-test('only force replaces a job that is no app', async () => {
+test.each([false, true])('only force replaces a job that is no app (stopped: %s)', async (Stop) => {
   const shop = await Shop.deployed();
-  await shop.edit((job) => (job.Meta = {}));
+  await shop.edit((job) => Object.assign(job, { Meta: {}, Stop }));
   await expect(deploy(shop, 'shop', {})).rejects.toMatchObject(refused('APP_REFUSED', 'with the option "force"'));
   await deploy(shop, 'shop', { force: true });
   await shop.succeed('app status');
@@ -87,4 +87,18 @@ test('a target may name the app of the project, with a warning', async () => {
   await deploy(shop, 'shop', { target: 'live', onEvent: (event) => events.push(event) });
   expect(events).toContainEqual({ type: 'warning', message: expect.stringContaining('names the same app') });
   expect(shop.group().Count).toBe(3);
+});
+
+test('a plan needs the app that its build has seen, and a client of its namespace', async () => {
+  const shop = await Shop.deployed();
+  const client = shop.client();
+  const [app, later] = [await readApp(client, 'shop'), await readApp(client, 'shop')];
+  const build = await buildApp(client, app, { directory: shop.directory });
+  expect(() => planChange(later, { kind: 'code', build })).toThrow('the app that it was built for');
+  expect(() => planChange(app.record as never, { kind: 'stop' })).toThrow('the result of readApp');
+  expect(() => planChange(app, { kind: 'destroy' } as never)).toThrow('The kind of a change');
+  expect(() => planChange(app, { kind: 'values', set: { 'A}': '' } })).toThrow('with a name of letters');
+  for (const web of [-1, 1.5])
+    expect(() => planChange(app, { kind: 'scale', counts: { web } })).toThrow('whole number');
+  await expect(applyPlan(shop.client('team'), planChange(app, { kind: 'stop' }))).rejects.toThrow('client has "team"');
 });

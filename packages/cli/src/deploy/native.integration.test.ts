@@ -1,5 +1,7 @@
-import { expect, test } from '@jest/globals';
-import { createTempDirectory, writeNodeMirror } from '@steppe/testing';
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { createTempDirectory, writeFiles, writeNodeMirror } from '@steppe/testing';
+import { writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
 import { ALL_PARTS, broken, refusal, Shop } from '../testing/shop.js';
 
 const platforms = ['linux-arm64'];
@@ -73,6 +75,7 @@ test.each(['-node=', '-legacy'])('an app with %s keeps the Node.js of the nodes'
 
 test.each<[string, (shop: Shop) => unknown]>([
   ['Steppe 0.5.0', (shop) => shop.node.register({ 'driver.node.executable': undefined })],
+  ['glibc 2.28', (shop) => shop.node.register({ 'driver.node.libc': 'glibc 2.27' })],
   ['STEPPE_NODE_MIRROR', (shop) => (shop.environment['STEPPE_NODE_MIRROR'] = createTempDirectory())],
   ['the sandbox', (shop) => shop.configure({ isolation: 'process' }, NEEDS_24)],
 ])('without %s, the setting is refused, and engines gets a repeated warning', async (cause, prepare) => {
@@ -110,4 +113,61 @@ test('a dry run compiles nothing, and nothing is compiled outside of the sandbox
 test('the addon of the project is compiled although this machine has not built it', async () => {
   const shop = (await create()).write({ 'binding.gyp': '' });
   expect((await shop.succeed('deploy -dry-run')).out).toContain('A node compiles');
+});
+
+afterEach(() => void jest.restoreAllMocks());
+
+/** The compiler of the node answers with an addon of this name. */
+async function createCompiling(name = 'a.node'): Promise<Shop> {
+  const shop = (await create({}, { dependencies: { a: '1' } })).write(ADDON);
+  const base64 = Buffer.from(`7f454c460201${'00'.repeat(12)}b700`, 'hex').toString('base64');
+  shop.node.logs.stdout = gzipSync(JSON.stringify([{ name, isExecutable: true, base64 }])).toString('base64');
+  // Packing the node-gyp of this machine would take longer than all the rest.
+  const npm = writeFiles(createTempDirectory(), { 'node_modules/npm/node_modules/node-gyp/package.json': '{}' });
+  jest.replaceProperty(process, 'execPath', `${npm}/node`);
+  return shop;
+}
+
+test.each(['../b/a.node', 'package.json'])(
+  'a compiler cannot write %s, and the app runs without its result',
+  async (name) => {
+    const shop = await createCompiling(name);
+    expect((await shop.succeed('deploy')).error.match(/has built nothing that the nodes can load/g)).toHaveLength(2);
+    expect([shop.jobIds(), JSON.stringify(shop.task()).includes('compiled-')]).toEqual([['shop'], false]);
+  },
+);
+
+test('a compiler gets no password, and neither an outage nor a failure takes its result from an app', async () => {
+  const shop = await createCompiling();
+  const settings = { npm_config_disturl: 'https://a.test', npm_config_a_binary_host: 'https://me:sesame@a.test' };
+  Object.assign(shop.environment, settings, { npm_config__auth: 'sesame' });
+  shop.intercept['*'] = ({ path }) => (path.startsWith('/v1/client/fs/logs/') ? broken() : undefined);
+  expect(await shop.run('deploy')).toMatchObject(
+    refusal('broken', [expect.stringContaining('register shop/compiled-')]),
+  );
+  expect(JSON.stringify(shop.job(shop.jobIds()[0])).match(/https:[^"]*a\.test|sesame/g)).toEqual(['https://a.test']);
+  delete shop.intercept['*'];
+  expect((await shop.succeed('deploy')).changes).toEqual(['release shop']);
+  await shop.purge(shop.jobIds()[1] ?? '');
+  expect((await shop.succeed('deploy')).changes).toEqual([]);
+  shop.write({ 'node_modules/a/binding.gyp': '{}' }).node.batch = 'unstarted';
+  expect((await shop.run('deploy')).error).toMatch(/Nothing was deployed, because a .* could not start/);
+});
+
+test('an outage of the registry is a warning, unless the app would lose a package that it has', async () => {
+  const manifest = (os: string): string => JSON.stringify({ name: `a-${os}-arm64`, version: '1.0.0', os: [os] });
+  const optionalDependencies = { 'a-darwin-arm64': '1.0.0', 'a-linux-arm64': '1.0.0' };
+  const shop = (await create({}, { dependencies: { a: '1' } })).write({
+    'node_modules/a/package.json': JSON.stringify({ name: 'a', optionalDependencies }),
+    'node_modules/a-darwin-arm64/package.json': manifest('darwin'),
+  });
+  const tools = writeFiles(createTempDirectory(), { 'package/package.json': manifest('linux') });
+  writeFileSync(`${tools}/npm`, `#!/bin/sh\n[ -z "$DOWN" ] && tar czf a.tgz -C ${tools} package\n`, { mode: 0o755 });
+  const deploy = (DOWN: string) => {
+    Object.assign(shop.environment, { PATH: `${tools}:/usr/bin:/bin`, HOME: createTempDirectory(), DOWN });
+    return shop.run('deploy');
+  };
+  expect(await deploy('1')).toMatchObject({ code: 0, error: expect.stringContaining('a lacks its package') });
+  expect(await deploy('')).toMatchObject({ code: 0, changes: ['release shop'] });
+  expect(await deploy('1')).toMatchObject(refusal('Nothing was deployed, because a lacks its package'));
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { eventually } from '@steppe/testing';
+import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
+import { readdirSync } from 'node:fs';
 import { ALL_PARTS, broken, CRON, denied, refusal, replying, Shop, VALUES } from '../testing/shop.js';
 
 test('each part is ready before the next needs it, and a repetition changes nothing', async () => {
@@ -66,6 +67,28 @@ test.each<[string, (shop: Shop) => unknown]>([
   expect(shop.task('shop/cron-sums').Artifacts).toEqual(Artifacts);
 });
 
+test.each(['app restart', 'app scale 2'])('a failure of `%s` is reverted to the last stable version', async (line) => {
+  const shop = await Shop.deployed();
+  shop.node.rollout = 'starting';
+  await shop.succeed('app env set -detach A=1');
+  shop.node.rollout = 'failing';
+  // Admission rules can change the job of a revert.
+  shop.intercept['GET /v1/job/shop/versions'] = async () => {
+    const { Versions } = await shop.api.get('/v1/job/{id}/versions', { id: 'shop' });
+    const changed = Versions?.map((job) => (job.Version === 3 ? { ...job, Meta: { ...job.Meta, a: 'b' } } : job));
+    return { body: { Versions: changed } };
+  };
+  expect((await shop.run(line)).error).toContain('version 2 failed. The job was reverted to version 0.');
+});
+
+test('a change that follows a failure is not taken for its revert', async () => {
+  const shop = await Shop.deployed();
+  await shop.edit((_, { Update }) => Object.assign(Update ?? {}, { AutoRevert: false }));
+  shop.node.rollout = 'failing';
+  shop.before('GET /v1/job/shop/deployments', () => shop.before('GET /v1/job/shop/versions', () => shop.touch()));
+  expect((await shop.run('app restart')).error).toContain('version 2 failed, and was not reverted');
+});
+
 test('a failed rollout names the domains that still serve', async () => {
   const shop = await Shop.deployed({ domain: 'old.example.com' });
   shop.node.rollout = 'failing';
@@ -116,7 +139,11 @@ test('nothing is registered after a failed upload, or over a deployment that cam
   shop.before('PUT /v1/job/shop/plan', () => shop.touch());
   expect(await shop.run('deploy -cpu=7')).toMatchObject(refusal('has changed since this command started'));
   shop.intercept['*'] = ({ path }) => (path.endsWith('/renew') ? denied() : undefined);
+  // A wrong digest in this cache would make every later upload fail too.
+  const cache = writeFiles(createTempDirectory(), { 'steppe/digests.json': '[]' });
+  shop.environment['XDG_CACHE_HOME'] = cache;
   expect(await shop.run('deploy -cpu=7')).toMatchObject(refusal('Error uploading'));
+  expect(readdirSync(`${cache}/steppe`)).toEqual([]);
 });
 
 test('the domain of another app is refused before anything is written, until that app gives it up', async () => {

@@ -255,3 +255,21 @@ test('only whoever hands in code is its builder', async () => {
   await hand('b', 'values', 'ci');
   expect(builders()).toEqual(['', 'ci']);
 });
+
+test('a record needs a name and a namespace, and has initial values only until its first release', async () => {
+  const values = { initialValues: { A: 'A-1' } };
+  for (const id of ['', 'a/b', 'a b', 'a'.repeat(129)])
+    await expect(region.apps.update({ ...SHOP, id }, values)).rejects.toThrow('1 to 128 characters');
+  await expect(region.apps.update({ ...SHOP, namespace: 'absent' }, values)).rejects.toThrow('does not exist');
+  await region.apps.update(SHOP, values);
+  await expect(region.apps.stop(SHOP)).rejects.toThrow('not been deployed yet');
+  await region.release('one');
+  await expect(region.apps.update(SHOP, values)).rejects.toThrow('its values change with a release');
+});
+
+test('a namespace has at most 1,000 apps without a release', async () => {
+  const create = (id: string) => region.apps.update({ ...SHOP, id }, {});
+  await Promise.all(Array.from({ length: 1_000 }, (_, at) => create(`a${at}`)));
+  await expect(create('more')).rejects.toThrow('at most 1000 apps');
+  await create('a0');
+});

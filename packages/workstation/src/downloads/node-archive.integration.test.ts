@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { createTempDirectory, MockServer, serveNodeMirror, writeNodeMirror } from '@steppe/testing';
+import { createTempDirectory, MockServer, serveNodeMirror, writeFiles, writeNodeMirror } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
 import { appendFileSync, existsSync, readdirSync, readFileSync, truncateSync, utimesSync } from 'node:fs';
 import { join } from 'node:path';
@@ -94,4 +94,12 @@ test('mirrors do not share a cache, and that of Steppe precedes that of nvm', as
   await fetchNodeArchive('22.3.0', X64, first);
   const other = using(second, { XDG_CACHE_HOME: first.environment.XDG_CACHE_HOME, NVM_NODEJS_ORG_MIRROR: mirror });
   await expect(fetchNodeArchive('22.3.0', X64, other)).rejects.toThrow('The mirror may not have');
+});
+
+test.each([
+  ['https://', 'is not a valid URL'],
+  [join(mirror, 'node.tar.xz'), 'must have a name such as'],
+  [writeFiles(createTempDirectory(), { 'v22.3.0/SHASUMS256.txt': '' }), 'does not list node-v22.3.0'],
+])('an unfit mirror is refused (%#)', async (source, text) => {
+  await expect(fetchNodeArchive('22.3.0', X64, using(source))).rejects.toThrow(text);
 });
