@@ -142,9 +142,7 @@ test('a compiler gets no password, and neither an outage nor a failure takes its
   const settings = { npm_config_disturl: 'https://a.test', npm_config_a_binary_host: 'https://me:sesame@a.test' };
   Object.assign(shop.environment, settings, { npm_config__auth: 'sesame' });
   shop.intercept['*'] = ({ path }) => (path.startsWith('/v1/client/fs/logs/') ? broken() : undefined);
-  expect(await shop.run('deploy')).toMatchObject(
-    refusal('broken', [expect.stringContaining('register shop/compiled-')]),
-  );
+  expect(await shop.run('deploy')).toMatchObject(refusal('broken', [`register ${shop.jobIds()[0]}`]));
   expect(JSON.stringify(shop.job(shop.jobIds()[0])).match(/https:[^"]*a\.test|sesame/g)).toEqual(['https://a.test']);
   delete shop.intercept['*'];
   expect((await shop.succeed('deploy')).changes).toEqual(['release shop']);
