@@ -78,6 +78,14 @@ test.each([
   expect(await agent.get('/v1/steppe/apps', 'reader')).toEqual([]);
 });
 
+test.each([
+  ...['apps', 'app/shop', 'ingress', 'ingress/routes'].map((path) => ['GET', path, 'writer']),
+  ...['', '/releases', '/stop', '/start'].map((path) => ['PUT', `app/shop${path}`, 'reader']),
+  ['DELETE', 'app/shop', 'reader'],
+])('%s %s is denied to a %s', async (method, path, token) => {
+  expect((await agent.request(`/v1/steppe/${path}`, { method, token })).status).toBe(403);
+});
+
 // The remaining tests are the steps of one story.
 test('values and volumes precede the first release, which wakes a blocking query', async () => {
   const Volumes = [{ Name: 'data', Source: 'shop-data', ID: 'id', NodeID: 'node' }];

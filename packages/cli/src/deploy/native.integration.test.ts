@@ -94,6 +94,13 @@ test.each([
   expect(await (await create()).run(`deploy -node=${version}`)).toMatchObject(refusal(text));
 });
 
+test('an archive without bin/node is refused', async () => {
+  const shop = await create();
+  const files = { 'bin/node/a': '' };
+  shop.environment['STEPPE_NODE_MIRROR'] = writeNodeMirror([{ version: '24.2.0', platforms, files }]);
+  expect(await shop.run('deploy -node=24')).toMatchObject(refusal('has no bin/node'));
+});
+
 test('a job file has the Node.js that was asked for, and no progress', async () => {
   expect((await (await create()).succeed('deploy -output -node=24')).out).toMatch(/^job[^]*\.steppe-release\/node/);
 });
@@ -136,6 +143,15 @@ test.each(['../b/a.node', 'package.json'])(
     expect([shop.jobIds(), JSON.stringify(shop.task()).includes('compiled-')]).toEqual([['shop'], false]);
   },
 );
+
+test('a compiler asks for less and less memory, and is not started without room', async () => {
+  const shop = await createCompiling();
+  const isPlan = ({ path }: { readonly path: string }): boolean => /compiled-.*\/plan$/.test(path);
+  shop.intercept['*'] = (request) => (isPlan(request) ? { body: { FailedTGAllocs: { command: {} } } } : undefined);
+  const { error, requests } = await shop.succeed('deploy');
+  expect(error).toContain('no node has room for the compiler');
+  expect(JSON.stringify(requests.filter(isPlan)).match(/(?<="MemoryMB":)\d+/g)).toEqual(['2112', '1088', '704', '320']);
+});
 
 test('a compiler gets no password, and neither an outage nor a failure takes its result from an app', async () => {
   const shop = await createCompiling();

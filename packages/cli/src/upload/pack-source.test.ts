@@ -68,6 +68,11 @@ test('keys and exported tokens are packed with a warning', async () => {
     id_rsa: '-----BEGIN OPENSSH PRIVATE KEY-----',
     'ann.json': `{"token": "${'0'.repeat(36)}"}`,
     'ca.pem': '-----BEGIN CERTIFICATE-----',
+    'tls.key': '-----BEGIN PRIVATE KEY-----'.padEnd(16_384),
+    'parser.js': '-----BEGIN PRIVATE KEY-----',
+    ...Object.fromEntries(['.kube/config', '.pgpass', '.ssh/id_a'].map((name) => [name, ''])),
   };
-  expect((await pack(create(files))).notes).toContain('a key or token is in ann.json, id_rsa\n');
+  expect((await pack(create(files))).notes).toContain(
+    'a key or token is in .kube/config, .pgpass, .ssh/id_a, ann.json, id_rsa, tls.key\n',
+  );
 });

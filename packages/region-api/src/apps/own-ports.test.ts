@@ -25,18 +25,27 @@ test.each([
   [BRIDGE, {}, 'all'],
   [BRIDGE, { ingressNode: 'other' }, []],
   [BRIDGE, { ingressNode: 'other', mode: 'cni/mesh' }, 'all'],
+  ['127.0.0.1', { clientStatus: 'complete' }, []],
+  ['127.0.0.2', {}, []],
+  ['::1', {}, []],
+  ['10.0.0.2', {}, []],
+  ['10.0.0.3', {}, []],
 ])('at %s with %j, an instance owns the ports %j', (address, changes, expected) => {
-  const { written, ingressNode, mode } = { written: '', ingressNode: 'own', mode: 'bridge', ...changes };
+  const { written, ingressNode, mode, ...state } = { written: '', ingressNode: 'own', mode: 'bridge', ...changes };
   const ports = [
     { hostIp: NODE, value: 20_000 },
     { hostIp: '127.0.0.1', value: 20_001 },
   ];
+  const interfaces = [{ addresses: [{ address: '10.0.0.3' }] }];
   const rows = new Map<unknown, object>([
     [ALLOCATIONS, allocation('own', ports)],
-    [NODES, { attributes: { 'unique.network.ip-address': NODE }, resources: {} }],
+    [NODES, { attributes: { 'unique.network.ip-address': '10.0.0.2' }, resources: { interfaces } }],
     [JOB_VERSIONS, { taskGroups: [{ name: 'g', networks: [{ mode }], services: [{ address: written }], tasks: [] }] }],
   ]);
-  const reader = { get: (table: unknown) => rows.get(table), find: () => [allocation(ingressNode, [])] };
+  const reader = {
+    get: (table: unknown) => rows.get(table),
+    find: () => [{ ...allocation(ingressNode, []), ...state }],
+  };
   const { OwnPorts, OwnsAddress } = encodeOwnPorts(reader as unknown as StateReader, { address } as StoredService);
   expect(OwnsAddress ? 'all' : OwnPorts).toEqual(expected);
 });

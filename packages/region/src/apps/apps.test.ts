@@ -1,19 +1,23 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { DENY_ALL_ACL } from '@steppe/acl';
+import { DENY_ALL_ACL, MANAGEMENT_ACL } from '@steppe/acl';
 import { canonicalJob, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import type { JobAdmission } from '@steppe/extension';
 import { APP_CONTENTS } from '@steppe/state/internal';
 import { PeriodicJobs } from '../launches/periodic-jobs.js';
 import { deleteJob, jobVersions, putJobVersion } from '../scheduling/job-rows.js';
 import { putReportedAllocations } from '../scheduling/region-writes.js';
 import { AppRegion, cronJob, serviceJob, SHOP, USER } from '../testing/app-region.js';
+import { isKeptForApp } from './kept-jobs.js';
+import { withProvenance } from './provenance.js';
 
 const CRON = 'shop/cron-a';
 let region: AppRegion;
 let refused: string;
 let operations: string[];
+let admit: JobAdmission['admit'];
 
 beforeEach(() => {
-  [refused, operations] = ['', []];
+  [refused, operations, admit] = ['', [], () => ({})];
   region = new AppRegion([
     {
       name: 'rule',
@@ -22,6 +26,7 @@ beforeEach(() => {
         return job.id === refused ? { refusals: [`not now: ${region.random.uuid()}`] } : {};
       },
     },
+    { name: 'other', admit: (...args) => admit(...args) },
   ]);
   return region.start();
 });
@@ -106,13 +111,17 @@ test('a job that takes the name of a cron job during the rollout stays', async (
     'foreign',
     expect.stringContaining('exists'),
   ]);
+  await expect(region.release('two')).rejects.toThrow('is not a cron job of the app');
+  expect(region.codeOf('shop')).toBe('one');
 });
 
 test('rules see a revert only if the job is the earlier one', async () => {
   await region.release('one');
   await region.release('two', {}, { kind: 'revert', revertOf: 0 });
   await region.release('one', {}, { kind: 'revert', revertOf: 0 });
-  expect(operations).toEqual(['register', 'register', 'revert']);
+  await region.release('one', { count: 2 }, { kind: 'revert', revertOf: 0 });
+  expect(operations).toEqual(['register', 'register', 'revert', 'register']);
+  await expect(region.release('one', {}, { kind: 'revert', revertOf: 9 })).rejects.toThrow('version 9');
 });
 
 test('a caller cannot bring back cron jobs that it may not register', async () => {
@@ -272,4 +281,36 @@ test('a namespace has at most 1,000 apps without a release', async () => {
   await Promise.all(Array.from({ length: 1_000 }, (_, at) => create(`a${at}`)));
   await expect(create('more')).rejects.toThrow('at most 1000 apps');
   await create('a0');
+});
+
+test('rules see a submitter whose token has gone without rights, and cannot take a cron job from its app', async () => {
+  const caller = { accessorId: 'gone', name: '', acl: MANAGEMENT_ACL, workload: undefined };
+  const release = { kind: 'code', commit: '', claimedAuthor: '', spec: '', cronJobs: [cronJob('a', 'one')] } as const;
+  await region.apps.release(serviceJob('one'), { ...USER, caller, release });
+  const seen = new Set<string>();
+  admit = (request) => {
+    seen.add(`${request.operation} ${request.caller?.accessorId} ${request.caller?.acl.isManagement()}`);
+    return { job: { ...request.job, meta: {} } };
+  };
+  await region.finish();
+  expect([...seen]).toEqual(['register gone false']);
+  expect(region.record?.cronTasks[0]?.problem).toContain('take the job away');
+});
+
+test('collection leaves only an app and its present cron jobs, while their namespace exists', async () => {
+  await region.release('one', { count: 0, crons: ['a', 'b'] });
+  await region.release('two', { count: 0 });
+  await writeUnrecorded({ ...serviceJob('x'), id: 'shop/other', meta: {} });
+  await writeUnrecorded({ ...serviceJob('x'), namespace: 'deleted' });
+  const isKept = (id: string, namespace = 'default') => isKeptForApp(region.state.snapshot(), { namespace, id });
+  expect(['shop', CRON, 'shop/cron-b', 'shop/other'].filter((id) => isKept(id))).toEqual(['shop', CRON]);
+  expect(isKept('shop', 'deleted')).toBe(false);
+});
+
+test('an earlier record gets builders only for code that was handed in', () => {
+  const submitter = { accessorId: 'acls-disabled', isManagement: false };
+  const code = { kind: 'code', isHandedIn: true, submitter };
+  const releases = [code, { ...code, kind: 'values' }, { ...code, isHandedIn: false }];
+  const builders = withProvenance({ releases } as never, []).releases.map(({ builder }) => builder);
+  expect(builders).toEqual(['management', undefined, undefined]);
 });

@@ -25,7 +25,7 @@ afterEach(() => region.stop());
 function deploy(
   key: string,
   domain = DOMAIN,
-  { count = 0, ...more }: { count?: number; meta?: Record<string, string> } = {},
+  { count = 0, ...more }: { count?: number; id?: string; meta?: Record<string, string> } = {},
 ) {
   const [namespace = '', id = ''] = key.split('/');
   const task = { Services: [{ Name: id, Provider: 'consul', Tags: [tagOf(domain)] }] };
@@ -144,4 +144,17 @@ test('enabling a namespace takes no domain from one that was enabled earlier', a
   await serve(['default']);
   await serve(['default', 'b']);
   expect(owner()).toBe('shop');
+});
+
+test('a namespace that is not served holds no domain, and neither it nor one with a grant is warned', async () => {
+  await serve(['default']);
+  await deploy('b/early');
+  const allocation = { id: 'x', namespace: 'b', jobId: 'job', nodeId: 'n1', clientStatus: 'running' } as const;
+  const service = { id: 's', serviceName: 'web', address: '192.0.2.1', port: 1, tags: [tagOf(DOMAIN)] };
+  await region.state.transact((tx) => putServices(tx, allocation, [service]));
+  await deploy('default/shop');
+  await expect(deploy('default/a', DOMAIN, { id: 'a;b' })).rejects.toThrow(`-app='a;b' ${DOMAIN}`);
+  expect((await deploy('b/job', DOMAIN, { meta: {} })).warnings).not.toContain('ingress allow');
+  await serve(['default', 'b'], [{ domain: DOMAIN, namespace: 'b' }]);
+  expect((await deploy('b/job', DOMAIN, { meta: {} })).warnings).not.toContain('ingress allow');
 });

@@ -95,6 +95,24 @@ describe('a write', () => {
     await expect(submit('blog', [router('b')])).rejects.toThrow('KiB of tags');
   });
 
+  test('is not limited in a namespace that is not served', async () => {
+    await serve({ namespace: INGRESS_JOB.namespace, routes: 3 });
+    await submit('shop', routers('a', 5), { job: { Namespace: INGRESS_JOB.namespace } });
+  });
+
+  test('may return to the version that serves, beyond the share', async () => {
+    await deploy('shop', ['a', 'b']);
+    await deploy('shop', ['a'], { Count: 1, Update: { MaxParallel: 1 } });
+    await serve({ domains: 1 });
+    await deploy('shop', ['a', 'b']);
+  });
+
+  test('can give an app 1,000 domains', async () => {
+    const domains = Array.from({ length: 1_001 }, (_, at) => `d${at}`);
+    await expect(deploy('shop', domains)).rejects.toThrow('at most 1000 domains');
+    await deploy('shop', domains.slice(1));
+  });
+
   test('passes with a warning if it adds nothing to an excess', async () => {
     await submit('shop', routers('a', 5), { group: { Count: 2 } });
     await serve({ routes: 3 });
@@ -170,14 +188,36 @@ describe('what is left out opens nothing:', () => {
     expect(routed()).toMatchObject({ instances: ['shop-1'], standIns: [[chain], [AUTH]] });
   });
 
-  test('a host is closed if there is no room for that', async () => {
+  const LONG = `Path(\`/${'a'.repeat(1_100)}\`)`;
+  const guard = (rule: string) => [router('admin', `${rule} && ${LONG}`), ...GUARD.slice(1)];
+  const PRIORITY = 'traefik.http.routers.admin.priority=9';
+  const TCP = ['traefik.tcp.routers.db.rule=HostSNI(`shop.test`)', 'traefik.tcp.routers.db.middlewares=ips'];
+
+  test.each([
+    ['blocks', [ADMIN, PRIORITY, 'traefik.http.routers.admin.service=noop@internal'], 'blog shop', [[ADMIN, PRIORITY]]],
+    ['guards a host that nothing serves', guard('Host(`other.test`)'), 'blog shop', []],
+    ['exceeds a quarter of the share', guard('Host(`shop.test`)'), 'blog', []],
+    ['cannot answer 503', TCP, 'blog', []],
+    ['negates its host', guard('!Host(`other.test`)'), '', []],
+    ['has an alternative without a host', guard('Host(`other.test`) || Method(`GET`)'), '', []],
+  ])('a router that %s', async (_, tags, served, standIns) => {
     await serve({ tagsKib: 4 });
-    await run('shop-1', [router('shop')]);
+    await deploy('app', ['shop']);
+    for (const id of ['shop', 'blog']) await run(`${id}-1`, [router(id)]);
+    await run('admin-1', [...tags, padding(5_000)]);
+    const instances = served.match(/\w+/g)?.map((id) => `${id}-1`) ?? [];
+    expect(routed()).toEqual({ instances, standIns, domains: served.includes('shop') ? ['shop.test'] : [] });
+  });
+
+  test.each([
+    ['a router for any host', [router('all', 'PathPrefix(`/`)')], guard('Host(`other.test`)'), ['blog-1']],
+    ['everything, for a large middleware', GUARD, [`${AUTH}${LONG}`], []],
+    ['everything, for a TCP middleware', TCP, ['traefik.tcp.middlewares.ips.ipallowlist.sourcerange=::1'], []],
+  ])('without a stand-in, it closes %s', async (_, kept, lost, instances) => {
+    await serve({ tagsKib: 4 });
+    await run('shop-1', kept);
     await run('blog-1', [router('blog')]);
-    await run('admin-1', [
-      router('admin', `Host(\`shop.test\`) && Path(\`/${'a'.repeat(5_000)}\`)`),
-      ...GUARD.slice(1),
-    ]);
-    expect(routed()).toMatchObject({ instances: ['blog-1'], standIns: [] });
+    await run('admin-1', [...lost, padding(5_000)]);
+    expect(routed().instances).toEqual(instances);
   });
 });

@@ -50,6 +50,7 @@ test('a recorded volume is created only when a deployment has announced it, and 
   await record('gone');
   expect(problem()).toContain('has lost');
   await record('');
+  expect(problem({ Name: `${NAME}.37a8eec1` })).toContain('has lost');
   expect(problem()).toBeUndefined();
   await store(NAME);
   expect(problem()).toContain('already has');
@@ -60,6 +61,7 @@ test('the command line of 0.4.0 cannot pass over a volume whose name has its nam
   expect(problem()).toContain('0.5.0');
   await store(`${NAME}.0123abcd`);
   expect(problem()).toContain('0.6.0');
+  expect(problem({ Namespace: 'other' })).toBeUndefined();
 });
 
 test('a name with the digest of a namespace is only for that', async () => {
