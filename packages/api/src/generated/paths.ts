@@ -1987,6 +1987,8 @@ export interface IngressStatus {
     /** Including what is left out, and instances that do not run yet. */
     Use: { Bytes: number; Domains: number; Routes: number };
   }[];
+  /** The domains for which no certificate is stored. Missing if the servers cannot tell. */
+  Uncertified?: readonly string[];
 }
 
 export interface JSONWebKey {

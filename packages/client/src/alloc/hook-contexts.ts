@@ -140,6 +140,13 @@ export class HookContexts {
         await rolling.add(name, redaction.event(cause), options);
         return 'queued';
       },
+      restartInTurn: async (cause, isDue) => {
+        const begin = (): void => request({ kind: 'restartTask', name, cause, isFailure: false });
+        const rolling = rollingRestart();
+        if (rolling?.applies(runner.task) === true) return rolling.takeTurn(begin, isDue);
+        begin();
+        return true;
+      },
       restartUnhealthy: (cause) => request({ kind: 'restartTask', name, cause, isFailure: true }),
       signal: (signal, reason) => runner.signal(signal, reason),
       fail: (cause) =>

@@ -230,6 +230,11 @@ export interface TaskHookContext {
    * @returns `queued` as soon as a restart that waits is stored, and `restarted` when the task has been stopped
    */
   rollingRestart?(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
+  /**
+   * Restarts an unhealthy task in the turn of its allocation, unless it is no longer due by then. No restart policy applies.
+   * @returns whether the restart has begun @internal
+   */
+  restartInTurn?(cause: UntimedEvent, isDue: () => boolean): Promise<boolean>;
   /** Stops the task because it is not healthy; its restart policy decides about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
   /** Rejects with CLIENT_TASK_NOT_RUNNING or DRIVER_SIGNAL_INVALID. @param reason - shown in the event */

@@ -67,6 +67,12 @@ class Instance {
     return outcome;
   }
 
+  /** Asks for a restart that is due while its checks fail. */
+  heal(): Promise<boolean> | undefined {
+    this.health = 'failing';
+    return this.#tasks[0]?.restartInTurn?.(TASK_EVENTS.restartSignaled('sick'), () => this.health === 'failing');
+  }
+
   async restartAgent(): Promise<void> {
     await this.node.runner.detach();
     this.node = this.#create({ ...JSON.parse(JSON.stringify(this.node.runner.record)), acknowledged: '' });
@@ -331,4 +337,34 @@ test('a slot without a deadline is held until the allocation is healthy, also by
   web.health = 'passing';
   await web.clock.advance(11_000);
   expect(web.history.join()).toContain('release');
+});
+
+describe('an unhealthy task', () => {
+  test('waits for its turn, and frees the slot at the deadline even with halt_restarts', async () => {
+    const web = await started();
+    const hasBegun = web.heal();
+    await web.clock.advance(10_000);
+    web.reply = { status: 'granted', remainingMs: 60_000, isUntilHealthy: true };
+    await web.clock.advance(100_000);
+    expect([await hasBegun, web.history]).toEqual([true, [stop(10_500), 'start main@10500', 'release@70500']]);
+  });
+
+  test('leaves the queue if it recovers', async () => {
+    const web = await started();
+    const hasBegun = web.heal();
+    await web.clock.advance(10_000);
+    [web.health, web.reply] = ['passing', GRANTED];
+    await web.clock.advance(10_000);
+    expect([await hasBegun, web.history]).toEqual([false, ['release@10500']]);
+  });
+
+  test.each<[string, ExampleOptions]>([
+    ['alone', { group: groupOf({}, { Count: 1 }) }],
+    ['without servers', {}],
+  ])('restarts %s', async (_, options) => {
+    const web = await started(options, new Error('no leader'));
+    void web.heal();
+    await web.clock.advance(31_000);
+    expect(web.restarts()).toBe(1);
+  });
 });

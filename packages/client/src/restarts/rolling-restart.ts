@@ -90,6 +90,32 @@ export class RollingRestart implements AttachedHook {
     return stored;
   }
 
+  /**
+   * Begins the restart of an unhealthy task once the allocation has a slot. The wait is not stored, because the next agent
+   * judges the task anew. @returns whether it was still due by then
+   */
+  async takeTurn(begin: () => void, isDue: () => boolean): Promise<boolean> {
+    const { signal } = this.#end;
+    const isWanted = (): boolean => !signal.aborted && isDue();
+    this.#slot.reset();
+    let answer = await this.#slot.acquire(signal);
+    while ('retryMs' in answer && isWanted()) {
+      await sleep(this.#deps.clock, answer.retryMs, { signal }).catch(() => undefined);
+      answer = await this.#slot.acquire(signal);
+    }
+    if (!isWanted()) {
+      if (!this.#isActive) await this.#slot.release(signal);
+      return false;
+    }
+    begin();
+    // Even with `halt_restarts`, an instance that cannot recover must not keep the others from trying.
+    if (answer.status === 'granted') {
+      this.#pending.setSlot(this.#now() + answer.remainingMs).catch(() => undefined);
+      void this.#run();
+    }
+    return true;
+  }
+
   /** Resumes the restarts that an earlier agent left pending. */
   async prepare(): Promise<void> {
     void this.#run();

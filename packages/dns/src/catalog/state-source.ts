@@ -1,4 +1,4 @@
-import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
+import { isHealthyService, serviceHealth, withoutSpared } from '@steppe/domain/internal';
 import {
   NODES,
   SERVICE_INSTANCES,
@@ -105,7 +105,13 @@ function healthyInstances(snapshot: StateSnapshot, key: string, used: { bytes: n
     used.bytes += Buffer.byteLength(JSON.stringify(tag)) + 1;
     return true;
   };
-  return [...snapshot.find(SERVICE_INSTANCES, 'service', key)]
-    .filter((row) => !row.isDeleted && isHealthyService(serviceHealth(row, snapshot.get(NODES, row.nodeId))))
-    .map(({ address, port, datacenter, tags }) => ({ address, port, datacenter, tags: tags.filter(fits) }));
+  const healthy = [...snapshot.find(SERVICE_INSTANCES, 'service', key)].filter(
+    (row) => !row.isDeleted && isHealthyService(serviceHealth(row, snapshot.get(NODES, row.nodeId))),
+  );
+  return withoutSpared(healthy).map(({ address, port, datacenter, tags }) => ({
+    address,
+    port,
+    datacenter,
+    tags: tags.filter(fits),
+  }));
 }

@@ -42,7 +42,8 @@ export type CauseSource = Pick<
 /** A restarted task has recovered once it has run for this long, or has become healthy. */
 export const RECOVERY_MS = 60_000;
 const MAX_REASON_LENGTH = 500;
-const TIME_LIMIT = 'max_run_duration';
+/** In the description of an allocation that its time limit has ended. */
+export const TIME_LIMIT = 'max_run_duration';
 
 type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
 

@@ -4,6 +4,9 @@ import type { TaskEvent } from './task-state.js';
 export const CHECK_FAILING = 'Check Failing';
 export const CHECK_PASSING = 'Check Passing';
 
+/** The result of a check of an app that passes, but only after its timeout. */
+export const SLOW_RESULT = 'it succeeds only after its timeout';
+
 /** A failing check, as the details of a task event name it. */
 export interface FailingCheck {
   readonly name: string;

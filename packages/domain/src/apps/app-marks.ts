@@ -35,6 +35,10 @@ export const APP_META = {
   attempt: 'steppe_deploy_attempt',
   /** In the group `web`: what its HTTP check asks for. */
   check: 'steppe_deploy_check',
+  /** In a group: `true` if nodes restart its instances that stay unhealthy. */
+  restartUnhealthy: 'steppe_restart_unhealthy',
+  /** The time limits of the cron tasks. Earlier command lines would lose all tasks over an unknown key in `cron`. */
+  cronTimeouts: 'steppe_deploy_cron_timeouts',
   /** In the other jobs of an app: its name. */
   app: 'steppe_deploy_app',
 } as const;
@@ -59,6 +63,10 @@ export const hasAppMark = ({ meta }: Pick<MarkedJob, 'meta'>): boolean => meta[A
 /** Whether a job has the processes of an app, whose name is then its ID. */
 export const isAppService = (job: MarkedJob | undefined): boolean =>
   job !== undefined && hasAppMark(job) && job.type === 'service' && !job.id.includes('/');
+
+/** Whether nodes restart the instances of a group that stay unhealthy. */
+export const restartsUnhealthy = (group: Pick<MarkedJob, 'meta'>): boolean =>
+  group.meta[APP_META.restartUnhealthy] === 'true';
 
 /** The parts of an app that have one job each: the pre-deploy step, and the parent of one-off commands. */
 export const STEP_PART = 'release';

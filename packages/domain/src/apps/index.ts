@@ -15,6 +15,7 @@ export {
   marksOf,
   namesBuildRules,
   partId,
+  restartsUnhealthy,
   splitJobId,
   STEP_PART,
   stepId,

@@ -110,7 +110,7 @@ export { isInsideMount, MAX_TASK_MOUNTS, sandboxMountProblem } from '../job/refu
 export { MISSING_TEMPLATE_FUNCTIONS } from '../job/refusals/task-files.js';
 export { areDriverSettingsChecked } from '../job/driver-warnings.js';
 export type { DriverSchemas } from '../job/driver-warnings.js';
-export { allocationCause, hasTimedOut, RECOVERY_MS } from '../allocation/allocation-cause.js';
+export { allocationCause, hasTimedOut, RECOVERY_MS, TIME_LIMIT } from '../allocation/allocation-cause.js';
 export type { AllocationCause, CauseSource } from '../allocation/allocation-cause.js';
 export {
   CHECK_FAILING,
@@ -120,6 +120,7 @@ export {
   checkSubject,
   failingCheckText,
   openCheckEvents,
+  SLOW_RESULT,
 } from '../allocation/check-events.js';
 export type { FailingCheck } from '../allocation/check-events.js';
 export { capacityOf, reservationOf } from '../usage/usage.js';
@@ -133,7 +134,7 @@ export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '.
 export { IDENTITY_WIRE } from '../job/identity.js';
 export { MAX_IMPORT_BYTES } from '../job/import-limit.js';
 export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
-export { isHealthyService, serviceHealth } from '../service/service-health.js';
+export { isHealthyService, serviceHealth, withoutSpared } from '../service/service-health.js';
 export { volumeStampOf } from '../volume/volume-stamp.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
@@ -146,6 +147,7 @@ export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.j
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
+export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps/certificate-paths.js';
 export { INGRESS_JOB, isIngress } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';

@@ -23,3 +23,15 @@ export function serviceHealth(
 
 /** Whether an instance should get traffic. As in Consul's DNS, a warning does not take it out of service. */
 export const isHealthyService = (health: string): boolean => health === 'passing' || health === 'warning';
+
+/** No other check of the provider `nomad` warns. */
+const isSlow = ({ health, consul }: StoredService): boolean => health === 'warning' && consul === undefined;
+
+/**
+ * Leaves out the instances of an app whose checks keep timing out, unless they are the majority, whose traffic the others could
+ * not take. @param healthy - the healthy instances of one service
+ */
+export function withoutSpared(healthy: readonly StoredService[]): readonly StoredService[] {
+  const quick = healthy.filter((row) => !isSlow(row));
+  return 2 * quick.length >= healthy.length ? quick : healthy;
+}

@@ -9,6 +9,7 @@ import {
   NODES,
   SERVICE_INSTANCES,
   SERVICES,
+  VARIABLES,
   type StateStore,
   type WatchTarget,
 } from '@steppe/state';
@@ -100,9 +101,9 @@ const ingressHandlers = (
 ): Pick<HandlersOf<typeof APPS_API>, 'ingress' | 'routes'> => ({
   ingress: async (request) => {
     const named = namespaceOf(request.query);
-    const own = inNamespace({ table: SERVICES }, INGRESS_JOB.namespace);
+    const own = [SERVICES, VARIABLES].map((table) => inNamespace({ table }, INGRESS_JOB.namespace));
     // An app of any namespace can take or release a domain.
-    const targets = [{ table: APPS }, own, ...ROUTED.map((each) => inNamespace(each, named)), jobRow(INGRESS_JOB)];
+    const targets = [{ table: APPS }, ...own, ...ROUTED.map((each) => inNamespace(each, named)), jobRow(INGRESS_JOB)];
     const read = await readRows(reads, request, targets);
     return json(shapes.encodeIngress(await resolveVisibleNamespaces(request, READ_JOBS)), readHeaders(read));
   },

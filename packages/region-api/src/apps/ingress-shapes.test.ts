@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { JOB_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import { certificatePath, INGRESS_JOB, ISSUED_PREFIX, OWN_PREFIX } from '@steppe/domain/internal';
 import { RegionFixture } from '@steppe/region/testing';
-import { JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES } from '@steppe/state';
+import { JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { IngressShapes } from './ingress-shapes.js';
 
@@ -21,7 +21,11 @@ afterEach(() => region.stop());
 const serve = (terms: readonly object[] = []) =>
   region.state.transact((tx) => {
     const meta = { steppe_ingress: JSON.stringify({ namespaces: ['a', 'b'], terms }) };
-    tx.put(JOB_VERSIONS, { ...JOB_WIRE.empty, ...INGRESS_JOB, meta });
+    tx.put(JOB_VERSIONS, {
+      ...JOB_WIRE.decode({ TaskGroups: [{ Tasks: [{ Name: 'controller' }] }] }, 'Job'),
+      ...INGRESS_JOB,
+      meta,
+    });
     tx.put(JOBS, { ...INGRESS_JOB, version: 0, status: 'running' });
   });
 
@@ -106,4 +110,32 @@ test('the instances of an app do not repeat its many domains', async () => {
   expect(routes()).toMatchObject({
     Apps: [{ Domains: { length: 1_000 }, Instances: [{ Tags: [...tags.slice(0, 32), 'own'] }] }],
   });
+});
+
+test.each([
+  ['passing', ['critical', 'passing']],
+  ['critical', ['warning', 'critical']],
+  ['warning', ['warning', 'warning']],
+] as const)('a slow instance beside one that is %s', async (health, expected) => {
+  await deploy('a', 'app', [rule('app')]);
+  await run('a', 'app', [rule('app')]);
+  await region.state.transact((tx) => {
+    const [row] = tx.rows(SERVICE_INSTANCES);
+    tx.put(SERVICE_INSTANCES, { ...row!, health: 'warning' });
+    tx.put(SERVICE_INSTANCES, { ...row!, id: 'other', health });
+  });
+  expect(routes()).toMatchObject({ Apps: [{ Instances: expected.map((Health) => ({ Health })) }] });
+});
+
+test('domains without a certificate are named, unless one of the user may cover them', async () => {
+  const store = (path: string) =>
+    region.state.transact((tx) => {
+      const times = { createTimeMs: 0, modifyTimeMs: 0, delayedUntilMs: 0 };
+      tx.put(VARIABLES, { namespace: INGRESS_JOB.namespace, path, valueIndex: 0, keyId: '', sealed: '', ...times });
+    });
+  await deploy('a', 'app', [rule('one'), rule('two')]);
+  await store(certificatePath(ISSUED_PREFIX, ['one.test']));
+  expect(shapes.encodeIngress(() => true)).toMatchObject({ Uncertified: ['two.test'] });
+  await store(certificatePath(OWN_PREFIX, ['*.test']));
+  expect(shapes.encodeIngress(() => true)).not.toHaveProperty('Uncertified');
 });

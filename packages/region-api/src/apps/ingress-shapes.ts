@@ -1,10 +1,14 @@
 import type { StoredService } from '@steppe/domain';
 import {
+  certificatePath,
   INGRESS_JOB,
+  ISSUED_PREFIX,
+  OWN_PREFIX,
   isHealthyService,
   limitOfShare,
   serviceHealth,
   termsOf,
+  withoutSpared,
   type IngressUse,
 } from '@steppe/domain/internal';
 import {
@@ -16,7 +20,16 @@ import {
   type KeptRoutes,
   type RoutedInstance,
 } from '@steppe/region/internal';
-import { ALLOCATIONS, NODES, SERVICE_INSTANCES, serviceKey, type StateReader, type StateStore } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  NODES,
+  SERVICE_INSTANCES,
+  serviceKey,
+  variableKey,
+  VARIABLES,
+  type StateReader,
+  type StateStore,
+} from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { JsonSnapshot } from '@steppe/values';
 import { NamespaceCache } from './namespace-cache.js';
@@ -45,12 +58,17 @@ export class IngressShapes {
     const Namespaces = job?.stop === false ? readIngressPolicy(reader).namespaces.filter(isVisible) : [];
     const key = serviceKey({ namespace: INGRESS_JOB.namespace, serviceName: INGRESS_JOB.id });
     const instances = Namespaces.length === 0 ? [] : [...reader.find(SERVICE_INSTANCES, 'service', key)];
+    const HasController = job?.taskGroups[0]?.tasks.some(({ name }) => name === 'controller') === true;
+    const Domains = [...namespacesWithApps(reader)]
+      .filter(isVisible)
+      .flatMap((name) => this.#domains.get(name).domains);
     return {
       Address: instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)))?.address ?? '',
-      Domains: [...namespacesWithApps(reader)].filter(isVisible).flatMap((name) => this.#domains.get(name).domains),
-      HasController: job?.taskGroups[0]?.tasks.some(({ name }) => name === 'controller') === true,
+      Domains,
+      HasController,
       Namespaces,
       Shares: Namespaces.map((name) => this.#routes.get(name).share),
+      ...(HasController && uncertified(reader, Domains)),
     };
   }
 
@@ -75,6 +93,15 @@ export class IngressShapes {
       Services: [...namespaces].flatMap((name) => this.#routes.get(name).services),
     };
   }
+}
+
+/** The names in a certificate of the user's are encrypted, so any domain may have one of those. */
+function uncertified(reader: StateReader, domains: readonly { readonly Name: string }[]): object {
+  const keyOf = (path: string): string => variableKey({ namespace: INGRESS_JOB.namespace, path });
+  const [own] = reader.range(VARIABLES, { prefix: keyOf(OWN_PREFIX) });
+  const isMissing = (name: string): boolean =>
+    reader.get(VARIABLES, keyOf(certificatePath(ISSUED_PREFIX, [name]))) === undefined;
+  return own === undefined ? { Uncertified: domains.map(({ Name }) => Name).filter(isMissing) } : {};
 }
 
 function* namespacesWithApps(reader: StateReader): Generator<string> {
@@ -106,21 +133,22 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
   const limit = limitOfShare(termsOf(owners.policy.terms, Namespace));
   const kept = keepWithinShare(reader, Namespace, limit);
   const jobs = kept.jobs.toSorted((a, b) => compare(a.demand.id, b.demand.id));
-  const encode = (instances: readonly RoutedInstance[]): readonly object[] =>
-    instances.toSorted((a, b) => compare(a.row.id, b.row.id)).map((each) => encodeInstance(reader, each));
   const apps = jobs.flatMap(({ demand: { id, claim }, domains, instances }) =>
     claim === undefined || domains === undefined
       ? []
       : {
           Domains: [...claim.domains].filter((domain) => domains.has(domain) && !owners.isTaken(domain, claim.job)),
-          Instances: encode([...instances].filter(({ isApp }) => isApp)),
+          Instances: encodeInstances(
+            reader,
+            [...instances].filter(({ isApp }) => isApp),
+          ),
           Name: id,
           Namespace,
         },
   );
   const byService = groupByService(jobs.flatMap(({ instances }) => [...instances].filter(({ isApp }) => !isApp)));
   const services = [
-    ...byService.map(([Name, instances]) => ({ Instances: encode(instances), Name, Namespace })),
+    ...byService.map(([Name, instances]) => ({ Instances: encodeInstances(reader, instances), Name, Namespace })),
     ...kept.standIns.map(({ serviceName: Name, tags: Tags }) => ({
       Instances: [
         {
@@ -159,17 +187,26 @@ function groupByService(
   return [...groups].toSorted(([a], [b]) => compare(a, b));
 }
 
-function encodeInstance(reader: StateReader, { row, tags }: RoutedInstance): object {
-  const { jobVersion = 0, deploymentStatus } = reader.get(ALLOCATIONS, row.allocId) ?? {};
-  return {
-    Address: row.address,
-    Canary: deploymentStatus?.canary === true,
-    Health: healthOf(reader, row),
-    JobVersion: jobVersion,
-    ...encodeOwnPorts(reader, row),
-    Port: row.port,
-    Tags: tags,
-  };
+function encodeInstances(reader: StateReader, instances: readonly RoutedInstance[]): readonly object[] {
+  const isCanary = (row: StoredService): boolean =>
+    reader.get(ALLOCATIONS, row.allocId)?.deploymentStatus?.canary === true;
+  // A canary must not get the traffic of a slow instance before it is promoted.
+  const healthy = instances
+    .map(({ row }) => row)
+    .filter((row) => isHealthyService(healthOf(reader, row)) && !isCanary(row));
+  const spared = new Set(healthy);
+  for (const row of withoutSpared(healthy)) spared.delete(row);
+  return instances
+    .toSorted((a, b) => compare(a.row.id, b.row.id))
+    .map(({ row, tags }) => ({
+      Address: row.address,
+      Canary: isCanary(row),
+      Health: spared.has(row) ? 'critical' : healthOf(reader, row),
+      JobVersion: reader.get(ALLOCATIONS, row.allocId)?.jobVersion ?? 0,
+      ...encodeOwnPorts(reader, row),
+      Port: row.port,
+      Tags: tags,
+    }));
 }
 
 const encodeUse = ({ bytes, domains, routes }: IngressUse): object => ({

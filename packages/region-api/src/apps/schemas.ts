@@ -112,7 +112,13 @@ export const INGRESS = named(
       HasController: { ...FLAG, description: 'Without one, it routes by tags alone.' },
       Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
     },
-    { Shares: { ...listOf(SHARE), description: 'One for each of those namespaces.' } },
+    {
+      Shares: { ...listOf(SHARE), description: 'One for each of those namespaces.' },
+      Uncertified: {
+        ...listOf(TEXT),
+        description: 'The domains for which no certificate is stored. Missing if the servers cannot tell.',
+      },
+    },
   ),
 );
 

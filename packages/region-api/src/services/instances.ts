@@ -1,5 +1,5 @@
 import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain';
-import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
+import { isHealthyService, serviceHealth, withoutSpared } from '@steppe/domain/internal';
 import { eachInSteps, filterInSteps, type Steps } from '@steppe/runtime/internal';
 import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES, type StateReader } from '@steppe/state';
 import { arrayField } from '../shared/json-steps.js';
@@ -17,15 +17,17 @@ interface Selection {
 
 const healthOf = (reader: StateReader, row: StoredService): string => serviceHealth(row, reader.get(NODES, row.nodeId));
 
-const instancesOf = (
+function* instancesOf(
   reader: StateReader,
   service: ServiceName,
   onlyHealthy: boolean,
-): Steps<readonly StoredService[]> =>
-  filterInSteps(
+): Steps<readonly StoredService[]> {
+  const rows = yield* filterInSteps(
     reader.find(SERVICE_INSTANCES, 'service', serviceKey(service)),
     (row) => isLive(row) && (!onlyHealthy || isHealthyService(healthOf(reader, row))),
   );
+  return onlyHealthy ? withoutSpared(rows) : rows;
+}
 
 /** The services of each visible namespace, with the tags of their instances. */
 export function* serviceList(

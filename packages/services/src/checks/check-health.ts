@@ -6,7 +6,7 @@ import type { WatchedCheck } from './watched-check.js';
 
 type Allocation = Pick<AllocHookContext, 'tasks' | 'isRestored' | 'recall' | 'remember'>;
 
-interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state'> {
+interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state' | 'slowness'> {
   readonly id: string;
   readonly serviceId: string;
   /** Whether it has run since the agent started. */
@@ -41,6 +41,9 @@ export class CheckHealth {
     const run = this.currentRun(check);
     const hasPassed = run !== undefined && this.#passed.get(passKey(check)) === run;
     if (!check.hasResult) return hasPassed ? 'passing' : check.state;
+    const { slowness = 'none' } = check;
+    // The servers decide whether the others can take the traffic of a slow instance.
+    if (hasPassed && slowness !== 'none') return slowness === 'single' ? 'passing' : 'warning';
     return hasPassed || check.state === 'critical' ? check.state : 'pending';
   }
 
@@ -58,10 +61,13 @@ export class CheckHealth {
   /** @param passedRun - {@link currentRun} at the start of the probe; `undefined` if the probe has failed */
   record(check: KnownCheck, passedRun: RunId | undefined): void {
     if (check.state === 'critical') this.forget(check);
-    else if (passedRun !== undefined && check.state !== 'pending' && this.#passed.get(passKey(check)) !== passedRun) {
-      this.#passed.set(passKey(check), passedRun);
-      this.#store();
-    }
+    else if (check.state !== 'pending') this.keepPass(check, passedRun);
+  }
+
+  keepPass(check: KnownCheck, passedRun: RunId | undefined): void {
+    if (passedRun === undefined || this.#passed.get(passKey(check)) === passedRun) return;
+    this.#passed.set(passKey(check), passedRun);
+    this.#store();
   }
 
   /** A check that was only scheduled anew keeps its pass. Otherwise all instances of a service would lose theirs at once. */

@@ -6,6 +6,7 @@ import {
   checkSubject,
   failingCheckText,
   openCheckEvents,
+  SLOW_RESULT,
   type FailingCheck,
 } from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';
@@ -34,11 +35,11 @@ export class CheckNotices {
     if (isAcceptable(check)) {
       this.forget(check);
       const text = `${checkSubject(failingCheck(check))} passes again`;
-      if (this.#isNoted(check)) this.#note(check, CHECK_PASSING, text);
-    } else if (!this.#timers.has(check) && !this.#isNoted(check)) {
+      if (this.#noted(check) !== undefined) this.#note(check, CHECK_PASSING, text);
+    } else if (!this.#timers.has(check) && this.#isNews(check)) {
       const timer = this.#clock.setTimer(NOTICE_AFTER_MS, () => {
         this.#timers.delete(check);
-        if (this.#open(check).length >= MAX_OPEN) return;
+        if (!this.#isNews(check) || (this.#noted(check) === undefined && this.#open(check).length >= MAX_OPEN)) return;
         this.#note(check, CHECK_FAILING, failingCheckText(failingCheck(check)));
       });
       this.#timers.set(check, timer);
@@ -51,8 +52,14 @@ export class CheckNotices {
     this.#timers.delete(check);
   }
 
-  #isNoted(check: WatchedCheck): boolean {
-    return this.#open(check).some(({ name, service }) => name === check.check.name && service === check.result.service);
+  /** A slow instance serves, and one that fails does not, so a change between the two gets another event. */
+  #isNews(check: WatchedCheck): boolean {
+    const noted = this.#noted(check);
+    return noted === undefined || (noted.result === SLOW_RESULT) !== (check.slowness === 'passes-late');
+  }
+
+  #noted(check: WatchedCheck): FailingCheck | undefined {
+    return this.#open(check).find(({ name, service }) => name === check.check.name && service === check.result.service);
   }
 
   /** The checks that fail according to the events of this check's task. Events outlast restarts of the task and of the agent. */

@@ -1,5 +1,6 @@
 import type { AllocHookContext } from '@steppe/client';
 import type { CheckResult, ServiceCheck } from '@steppe/domain';
+import { isAppService, restartsUnhealthy } from '@steppe/domain/apps/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -12,6 +13,7 @@ import { checkAddress, namedTask, scriptTask, type PlacedCheck } from './check-t
 import { CheckStates, type CheckState } from './check-state.js';
 import { runGrpcCheck } from './grpc-check.js';
 import { runHttpCheck } from './http-check.js';
+import { PatientProbes, type Slowness } from './patient-probes.js';
 import { runScriptCheck } from './script-check.js';
 import { runTcpCheck } from './tcp-check.js';
 
@@ -42,6 +44,8 @@ export class ScheduledCheck {
   readonly #offered: OfferedService;
   readonly #deps: ScheduledCheckDeps;
   readonly #states: CheckStates;
+  /** Only for the network checks of apps. */
+  readonly #probes: PatientProbes | undefined;
   readonly #end = new AbortController();
   #result: CheckResult;
   #hasResult = false;
@@ -59,6 +63,8 @@ export class ScheduledCheck {
     this.#offered = offered;
     this.#deps = deps;
     this.#states = new CheckStates(check);
+    const isPatient = check.type !== 'script' && (isAppService(current.job) || restartsUnhealthy(current.group));
+    this.#probes = isPatient ? new PatientProbes(deps.clock) : undefined;
     this.#result = {
       id: this.id,
       check: check.name,
@@ -85,6 +91,10 @@ export class ScheduledCheck {
     return this.#hasResult;
   }
 
+  get slowness(): Slowness {
+    return this.#probes?.slowness ?? 'none';
+  }
+
   /** The state for service discovery, in which a pass from before a restart of the task does not count. */
   get health(): CheckState {
     return this.#deps.health.effectiveState(this);
@@ -108,7 +118,7 @@ export class ScheduledCheck {
     const run = health.currentRun(this);
     const { signal } = this.#end;
     const outcome = await limiter
-      .run({ allocation, check: this.check, signal }, () => this.#probeWithTimeout())
+      .run({ allocation, check: this.check, signal }, () => this.#probeWithTimeout(run))
       .catch((error: unknown) => failed(errorMessage(error)));
     if (this.#end.signal.aborted) return;
     if (outcome !== undefined) {
@@ -116,23 +126,37 @@ export class ScheduledCheck {
       const { output, statusCode } = outcome;
       this.#result = { ...this.#result, status, statusCode, output, timestamp: this.#seconds() };
       this.#hasResult = true;
-      health.record(this, outcome.status === 'failure' ? undefined : run);
+      if (this.slowness === 'none') health.record(this, outcome.status === 'failure' ? undefined : run);
       onResult();
     }
     this.#arm(outcome === undefined ? Math.min(TASK_PAUSE_MS, this.check.intervalMs) : this.check.intervalMs);
   }
 
-  #probeWithTimeout(): Promise<CheckOutcome | undefined> {
-    const deadline = { clock: this.#deps.clock, timeoutMs: this.check.timeoutMs, signals: [this.#end.signal] };
-    return withDeadline(deadline, (signal) => this.#ask(signal));
+  #probeWithTimeout(run: string | undefined): Promise<CheckOutcome | undefined> {
+    const { clock, health, onResult } = this.#deps;
+    const [{ timeoutMs }, { signal }] = [this.check, this.#end];
+    if (this.#probes === undefined)
+      return withDeadline({ clock, timeoutMs, signals: [signal] }, (inner) => this.#ask(inner));
+    const onLate = ({ status, statusCode, output }: CheckOutcome): void => {
+      if (signal.aborted) return;
+      if (status !== 'failure') health.keepPass(this, run);
+      else {
+        health.forget(this);
+        this.#result = { ...this.#result, statusCode, output };
+      }
+      onResult();
+    };
+    return this.#probes.run({ timeoutMs, signal, ask: (inner) => this.#connect(inner), onLate });
   }
 
   /** @returns `undefined` if the check cannot run now */
   async #ask(signal: AbortSignal): Promise<CheckOutcome | undefined> {
-    if (this.check.type === 'script') {
-      const task = scriptTask(this.#offered, this.check, this.#deps.allocation);
-      return task === undefined ? undefined : runScriptCheck(this.#source, task, { signal });
-    }
+    if (this.check.type !== 'script') return this.#connect(signal);
+    const task = scriptTask(this.#offered, this.check, this.#deps.allocation);
+    return task === undefined ? undefined : runScriptCheck(this.#source, task, { signal });
+  }
+
+  async #connect(signal: AbortSignal): Promise<CheckOutcome> {
     let target: CheckTarget;
     try {
       target = { ...checkAddress(this.#offered, this.check, this.#deps.allocation.current().node), signal };

@@ -6,6 +6,7 @@ import { ContainerModule } from 'inversify';
 import { ServiceChecks } from '../checks/service-checks.js';
 import { ConsulConnection } from '../consul/consul-connection.js';
 import { AllocHealth } from '../health/alloc-health.js';
+import { UnhealthyRestarts } from '../health/unhealthy-restarts.js';
 import type { OfferedService } from '../registration/offered-service.js';
 import { RegionRegistry } from '../registration/region-registry.js';
 import { ServicesHook } from '../registration/services-hook.js';
@@ -80,4 +81,5 @@ export const servicesModule = new ContainerModule(({ bind }) => {
       }),
   );
   for (const hook of [ServicesHook, AllocHealth]) bind(AllocationHook).toService(hook);
+  provide(bind(AllocationHook), { clock: Clock, checks: ServiceChecks }, (deps) => new UnhealthyRestarts(deps));
 });

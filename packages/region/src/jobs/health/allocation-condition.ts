@@ -1,5 +1,5 @@
 import type { Allocation, TaskState } from '@steppe/domain';
-import { allocationCause, RECOVERY_MS } from '@steppe/domain/internal';
+import { allocationCause, openCheckEvents, RECOVERY_MS, SLOW_RESULT } from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
 
 /** How an allocation that should run is doing. */
@@ -63,7 +63,11 @@ export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boo
     ...(recoveredMs > nowMs && { untilMs: recoveredMs }),
   };
   if (kind === 'check' && isJudged) return { ...found, state: 'starting' };
-  return { ...found, state: isRunning && (kind === 'exit' || kind === 'oom') ? 'shaky' : 'down' };
+  // The restart of an app's unhealthy instance names no check, which has events of its own while it still fails.
+  const isHealed =
+    kind === 'check' && !cause.check && openCheckEvents(state?.events ?? [], allocation.jobVersion).length === 0;
+  const isServing = kind === 'exit' || kind === 'oom' || isHealed || cause.check?.result === SLOW_RESULT;
+  return { ...found, state: isRunning && isServing ? 'shaky' : 'down' };
 }
 
 /** Whether an allocation runs, and with it every task that its deployment has found fault with. */

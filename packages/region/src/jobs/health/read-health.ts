@@ -1,10 +1,11 @@
-import { isLaunchedOnly, type Job } from '@steppe/domain';
+import { isLaunchedOnly, nextLaunch, type Job } from '@steppe/domain';
+import { isAppPart } from '@steppe/domain/apps/internal';
 import { isUnheard } from '@steppe/domain/internal';
 import { isAhead, type Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
 import { NODES, type JobRow, type StateReader } from '@steppe/state';
 import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
-import { childrenOf } from '../../launches/job-children.js';
+import { childCounts, childrenOf } from '../../launches/job-children.js';
 import { pendingLaunchMs } from '../../launches/launch-times.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
@@ -48,7 +49,8 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
       children.push({ id: child.id, health: assessed.health });
       untilMs = Math.min(untilMs, assessed.untilMs);
     }
-    return { health: parentHealth(job, ...children), untilMs };
+    const health = parentHealth(job, ...children);
+    return { health: (health.status === 'healthy' && skippedLaunch(reader, job, dueMs)) || health, untilMs };
   }
   const [anyUnheard] = reader.find(NODES, 'unheard', 'true');
   const own = yield* jobHealth({
@@ -72,6 +74,25 @@ function refusedLaunch(reader: StateReader, job: Job, last: JobRow | undefined):
     const isNews = createIndex > Math.max(job.jobModifyIndex, last?.createIndex ?? 0);
     if (isNews && triggeredBy === 'periodic-job' && status === 'failed')
       return { status: 'blocked', reason: oneLine(`Last ${statusDescription}`), evaluationId: id };
+  }
+  return undefined;
+}
+
+/** A cron task of an app has missed a launch, because an earlier run has not ended. @param dueMs - the next launch */
+function skippedLaunch(reader: StateReader, job: Job, dueMs: number): JobHealth | undefined {
+  const { periodic } = job;
+  if (periodic?.prohibitOverlap !== true || !isAppPart(job)) return undefined;
+  const { pending, running } = childCounts(reader, job);
+  let active = pending + running;
+  for (const child of childrenOf(reader, job)) {
+    if (active === 0) break;
+    if (child.status === 'dead') continue;
+    active -= 1;
+    const { submitTimeMs } = jobOfRow(reader, child);
+    const sinceMs = nextLaunch(periodic, submitTimeMs) ?? Infinity;
+    if (sinceMs >= dueMs) continue;
+    const reason = `Its runs are skipped, because the one of ${new Date(submitTimeMs).toJSON()} has not ended; "job stop ${child.id}" ends it`;
+    return { status: 'degraded', reason: oneLine(reason), childId: child.id, sinceMs };
   }
   return undefined;
 }

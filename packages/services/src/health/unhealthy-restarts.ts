@@ -1,0 +1,136 @@
+import { HOOK_ORDER, TASK_EVENTS, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
+import { restartsUnhealthy } from '@steppe/domain/apps/internal';
+import { isHealthyService } from '@steppe/domain/internal';
+import type { Clock, Timer } from '@steppe/runtime';
+import { formatDurationMs } from '@steppe/values/internal';
+import { failingCheck } from '../checks/failing-check.js';
+import type { ScheduledCheck } from '../checks/scheduled-check.js';
+import type { WatchedCheck } from '../checks/watched-check.js';
+
+type Check = WatchedCheck & Pick<ScheduledCheck, 'health'>;
+
+interface UnhealthyRestartsDeps {
+  readonly clock: Clock;
+  readonly checks: { of(allocId: string): readonly Check[] };
+}
+
+const EVALUATE_MS = 1_000;
+/** How long an instance must be unhealthy for its first restart. Each restart doubles that. */
+const FIRST_PAUSE_MS = 30_000;
+const MAX_PAUSE_MS = 30 * 60_000;
+/** After this time in service, the pauses start over. */
+const RECOVERED_MS = 10 * 60_000;
+
+/** Restarts the instances of an app whose checks keep failing: one of a group at a time, and with growing pauses. */
+export class UnhealthyRestarts implements AllocationHook {
+  readonly name = 'steppe.unhealthy-restarts';
+  readonly onlyDeclaredTokens = true;
+  readonly remembersFiles = false;
+  readonly order = HOOK_ORDER.health;
+  readonly #deps: UnhealthyRestartsDeps;
+
+  constructor(deps: UnhealthyRestartsDeps) {
+    this.#deps = deps;
+  }
+
+  attach(allocation: AllocHookContext): AttachedHook | undefined {
+    return restartsUnhealthy(allocation.current().group) ? new WatchedInstance(allocation, this.#deps) : undefined;
+  }
+}
+
+/** One run of the tasks. Times are monotonic. */
+interface Run {
+  readonly starts: string;
+  hasServed: boolean;
+  /** Whether a check fails, and since when that is so. */
+  isSick: boolean;
+  sinceMs: number;
+}
+
+class WatchedInstance implements AttachedHook {
+  readonly #allocation: AllocHookContext;
+  readonly #deps: UnhealthyRestartsDeps;
+  /** Since it last recovered. It is stored, so that a restart of the agent does not shorten the pauses. */
+  #restarts: number;
+  #run: Run | undefined;
+  #isWaiting = false;
+  #ticker: Timer | undefined;
+
+  constructor(allocation: AllocHookContext, deps: UnhealthyRestartsDeps) {
+    this.#allocation = allocation;
+    this.#deps = deps;
+    const stored = allocation.recall();
+    this.#restarts = typeof stored === 'number' ? stored : 0;
+  }
+
+  async prepare(): Promise<void> {
+    this.#ticker ??= this.#deps.clock.setTicker(EVALUATE_MS, () => this.#evaluate());
+  }
+
+  async ended(): Promise<void> {
+    this.release();
+  }
+
+  release(): void {
+    this.#ticker?.cancel();
+    this.#ticker = undefined;
+  }
+
+  #evaluate(): void {
+    const nowMs = this.#deps.clock.monotonic();
+    const [starts, sick] = [this.#starts(), this.#sickCheck()];
+    if (starts === undefined) return;
+    const isSick = sick !== undefined;
+    if (starts !== this.#run?.starts) this.#run = { starts, hasServed: false, isSick, sinceMs: nowMs };
+    const run = this.#run;
+    if (isSick !== run.isSick) Object.assign(run, { isSick, sinceMs: nowMs });
+    run.hasServed ||= this.#checks().some(({ health }) => isHealthyService(health));
+    const lastedMs = nowMs - run.sinceMs;
+    // A start may take as long as a deployment allows.
+    const startMs = run.hasServed ? 0 : (this.#allocation.current().group.update?.healthyDeadlineMs ?? 0);
+    if (sick === undefined) {
+      if (this.#restarts > 0 && lastedMs >= RECOVERED_MS) this.#count(0);
+    } else if (!this.#isWaiting && lastedMs >= startMs + Math.min(FIRST_PAUSE_MS * 2 ** this.#restarts, MAX_PAUSE_MS))
+      void this.#restart(sick, run, lastedMs);
+  }
+
+  async #restart(sick: Check, run: Run, lastedMs: number): Promise<void> {
+    const name = sick.task ?? sick.servedBy;
+    const task = this.#allocation
+      .tasks()
+      .find((each) => (name === undefined ? !each.task().lifecycle : each.name === name));
+    const { result } = failingCheck(sick);
+    const time = formatDurationMs(lastedMs - (lastedMs % 1_000));
+    const cause = TASK_EVENTS.restartSignaled(
+      `healthcheck: restarted after its check had failed for ${time}${result && `: ${result}`}`,
+    );
+    const isDue = (): boolean => this.#starts() === run.starts && this.#sickCheck() !== undefined;
+    this.#isWaiting = true;
+    if (await task?.restartInTurn?.(cause, isDue)) this.#count(this.#restarts + 1);
+    run.sinceMs = this.#deps.clock.monotonic();
+    this.#isWaiting = false;
+  }
+
+  #count(restarts: number): void {
+    this.#restarts = restarts;
+    this.#allocation.remember(restarts).catch(() => undefined);
+  }
+
+  #checks(): readonly Check[] {
+    return this.#deps.checks.of(this.#allocation.id);
+  }
+
+  /** A slow instance is not sick while it answers at all. */
+  #sickCheck(): Check | undefined {
+    return this.#checks().find(({ health, slowness }) => health === 'critical' || slowness === 'hangs');
+  }
+
+  /** Changes with each start of a main task; `undefined` unless all of them run, and should go on. */
+  #starts(): string | undefined {
+    const tasks = this.#allocation.tasks().filter((each) => !each.task().lifecycle);
+    const isWanted = this.#allocation.current().allocation.desiredStatus === 'run';
+    return isWanted && tasks.every((each) => each.running() !== undefined)
+      ? tasks.map((each) => each.state().startedAtMs).join()
+      : undefined;
+  }
+}
