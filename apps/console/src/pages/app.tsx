@@ -65,7 +65,8 @@ function Loaded({ app, live, healths }: LoadedProps) {
   const tab = useTab(TABS);
   const isStale = useOutage() !== undefined || (live.problem ?? healths.problem) !== undefined;
   const find = healthFinder(healths.value);
-  const { status, reason, causes } = appHealth(app, find);
+  const ingress = useLive(app.Domains.length > 0 ? '/v1/steppe/ingress' : undefined, { namespace: Namespace });
+  const { status, reason, causes } = appHealth(app, find, ingress.value);
   const isDeployed = app.Releases.length > 0;
   const note =
     healths.status === 403 ? 'Your token needs the capability list-jobs to see the health of this app' : reason;

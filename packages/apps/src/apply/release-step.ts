@@ -1,5 +1,6 @@
 import type { AllocationListStub, Job } from '@steppe/api';
 import { APP_META, stepId } from '@steppe/domain/apps/internal';
+import { TIME_LIMIT } from '@steppe/domain/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
@@ -24,7 +25,9 @@ const clock = new SystemClock();
 
 /** The job of the step, if the release has one. */
 export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] =>
-  build === undefined || stepLine(build) === '' ? [] : [releaseJob(spec.runtime, build.helper, stepLine(build))];
+  build === undefined || stepLine(build) === ''
+    ? []
+    : [releaseJob(spec.runtime, build.helper, { line: stepLine(build), timeout: build.commands.releaseTimeout })];
 
 /**
  * Runs the pre-deploy step, unless it has succeeded for this release. All steps of an app are versions of one job, and a version
@@ -66,9 +69,10 @@ export async function runReleaseStep(
     if (isActive) continue;
     if ((await readJob(client, app.name))?.JobModifyIndex !== app.job?.JobModifyIndex)
       throw appError('APP_CHANGED', `The app has changed ${since}. Nothing was deployed; ${again}.`);
-    const attempt = releaseJob(runtime, build.helper, line, {
-      [APP_META.step]: digest,
-      [APP_META.started]: new Date().toISOString(),
+    const attempt = releaseJob(runtime, build.helper, {
+      line,
+      timeout: build.commands.releaseTimeout,
+      meta: { [APP_META.step]: digest, [APP_META.started]: new Date().toISOString() },
     });
     await requireRoom(client, attempt.job);
     signal?.throwIfAborted();
@@ -118,6 +122,8 @@ async function follow(session: Session, { ID: id, Version }: Job): Promise<Outco
 function describeEnd(alloc: AllocationListStub): string {
   if (alloc.ClientStatus === 'unknown')
     return 'The node of the pre-deploy step does not answer, so the step may still run.';
+  if (alloc.ClientDescription.includes(TIME_LIMIT))
+    return 'The pre-deploy step was stopped, because it took longer than its "releaseTimeout".';
   if (!hasStarted(alloc)) return 'The pre-deploy step could not start.';
   const exit = alloc.TaskStates?.[APP_TASK]?.Events?.findLast(({ Type }) => Type === 'Terminated');
   if (alloc.ClientStatus !== 'failed' || exit === undefined) return 'The pre-deploy step was stopped.';

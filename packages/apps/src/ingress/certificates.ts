@@ -2,13 +2,14 @@
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { createHash, createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import * as v from 'valibot';
 import { INGRESS } from './ingress-settings.js';
 
-export const OWN_PREFIX = 'certificates/own/';
-export const ISSUED_PREFIX = 'certificates/issued/';
+export { ISSUED_PREFIX, OWN_PREFIX, shortDigest };
+
 const HOUR_MS = 3_600_000;
 export const LETS_ENCRYPT = 'https://acme-v02.api.letsencrypt.org/directory';
 
@@ -29,13 +30,11 @@ export interface Validity {
 type Facts = Validity & { readonly names: readonly string[] };
 export type Certificate = StoredCertificate & Facts;
 
-export const shortDigest = (text: string): string => createHash('sha256').update(text).digest('hex').slice(0, 16);
-
 /** @param server - the URL of an ACME directory; empty for Let's Encrypt */
 export const authorityOf = (server: string): string => shortDigest(server || LETS_ENCRYPT);
 
 export const pathOf = ({ authority, names }: Pick<Certificate, 'authority' | 'names'>): string =>
-  `${authority === '' ? OWN_PREFIX : ISSUED_PREFIX}${shortDigest(names.join())}`;
+  certificatePath(authority === '' ? OWN_PREFIX : ISSUED_PREFIX, names);
 
 export const accountPath = (authority: string): string => `certificates/accounts/${authority}`;
 

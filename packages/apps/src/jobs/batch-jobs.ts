@@ -2,6 +2,7 @@
 import type { JobInput, TaskInput } from '@steppe/api';
 import { APP_META, COMMAND_PART, CRON_PREFIX, partId, STEP_PART } from '@steppe/domain/apps/internal';
 import { posix } from 'node:path';
+import { durationMs } from '../project/duration.js';
 import type { CronTask } from '../project/package-settings.js';
 import type { AppSpec, Artifact, Runtime, Strings } from '../record/app-spec.js';
 import {
@@ -10,6 +11,7 @@ import {
   constraintsOf,
   HELPER_DIRECTORY,
   inTask,
+  nanoseconds,
   NODE_DIRECTORY,
   scopeFields,
   taskFields,
@@ -38,16 +40,25 @@ const HELPER_MEMORY_MB = 64;
 /** The arguments with which the helper runs a line. The node would replace the references in it. */
 export const shellArgs = (line: string): readonly string[] => ['shell', line.replaceAll(/[%$]/g, encodeURIComponent)];
 
-export const releaseJob = (runtime: Runtime, helper: ShippedHelper, line: string, meta: Strings = {}): BatchJob =>
-  batchJob(runtime, helper, { part: STEP_PART, args: shellArgs(line), meta });
+export const releaseJob = (
+  runtime: Runtime,
+  helper: ShippedHelper,
+  { line, ...rest }: Pick<Part, 'meta' | 'timeout'> & { readonly line: string },
+): BatchJob => batchJob(runtime, helper, { part: STEP_PART, args: shellArgs(line), ...rest });
 
 export const cronJobsOf = ({ runtime, cron }: AppSpec, helper: ShippedHelper): readonly BatchJob[] =>
   Object.entries(cron).map(([name, task]) => cronJob(runtime, helper, name, task));
 
-const cronJob = (runtime: Runtime, helper: ShippedHelper, name: string, { at, run, timeZone }: CronTask): BatchJob =>
+const cronJob = (
+  runtime: Runtime,
+  helper: ShippedHelper,
+  name: string,
+  { at, run, timeZone, timeout }: CronTask,
+): BatchJob =>
   batchJob(runtime, helper, {
     part: `${CRON_PREFIX}${name}`,
     args: shellArgs(run),
+    timeout,
     launch: { Periodic: { Specs: [at], SpecType: 'cron', ProhibitOverlap: true, TimeZone: timeZone ?? null } },
   });
 
@@ -92,12 +103,18 @@ interface Part {
   readonly args: readonly string[];
   readonly launch?: JobInput;
   readonly meta?: Strings;
+  /** A duration; default: none. */
+  readonly timeout?: string | undefined;
   /** Default: the code and the Node.js of the app. */
   readonly files?: readonly Artifact[];
   readonly logs?: TaskInput;
 }
 
-function batchJob(runtime: Runtime, helper: ShippedHelper, { part, args, launch, meta, files, logs }: Part): BatchJob {
+function batchJob(
+  runtime: Runtime,
+  helper: ShippedHelper,
+  { part, args, launch, meta, timeout, files, logs }: Part,
+): BatchJob {
   const id = partId(runtime.name, part);
   const variable = `nomad/jobs/${id}`;
   const { workDir, cpu, memory } = runtime;
@@ -108,6 +125,7 @@ function batchJob(runtime: Runtime, helper: ShippedHelper, { part, args, launch,
   const artifacts = [...(files ?? own), { source: helper.source, destination: HELPER_DIRECTORY }];
   const group = {
     Name: 'command',
+    ...(timeout !== undefined && { MaxRunDuration: nanoseconds(durationMs(timeout) ?? 0) }),
     RestartPolicy: { Attempts: 0, Mode: 'fail' },
     ReschedulePolicy: { Attempts: 0, Unlimited: false },
     // A node that is cut off may still run the command. Only a cron task cannot wait for it, since later launches would wait too.

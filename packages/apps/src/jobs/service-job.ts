@@ -3,11 +3,12 @@ import { JOB_WIRE } from '@steppe/domain';
 import { APP_META, variablePath } from '@steppe/domain/apps/internal';
 import { withImplicitConstraints } from '@steppe/domain/internal';
 import { rulesMark } from '../earlier/build-rules.js';
+import { splitTimeouts } from '../earlier/cron-timeouts.js';
 import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
 import { INGRESS } from '../ingress/ingress-settings.js';
 import { routeTags } from '../ingress/routes.js';
 import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
-import { MIN_HEALTHY_MS } from '../record/settings.js';
+import { CHECK_TIMEOUT_MS, MIN_HEALTHY_MS } from '../record/settings.js';
 import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';
 import { splitStored } from './task-env.js';
 
@@ -66,7 +67,8 @@ export function withValues(job: Job, keys: Strings): JobInput {
 }
 
 /** What earlier command lines read, and all that remains of the specification in a job file of the user's. */
-function metaOf({ runtime, processes, entry, nodeSetting, target, framework, cron, rules }: AppSpec): Strings {
+function metaOf({ runtime, processes, entry, nodeSetting, target, framework, rules, ...spec }: AppSpec): Strings {
+  const { cron, cronTimeouts } = splitTimeouts(spec.cron);
   const { workDir, cpu, memory } = runtime;
   return {
     ...(entry !== undefined && { [APP_META.entry]: entry }),
@@ -76,26 +78,32 @@ function metaOf({ runtime, processes, entry, nodeSetting, target, framework, cro
     ...(processes.some((each) => servesFiles(each, each.env)) && { [APP_META.helper]: `${HELPER_VERSION}` }),
     ...(framework !== undefined && { [APP_META.framework]: framework }),
     ...(Object.keys(cron).length > 0 && { [APP_META.cron]: JSON.stringify(cron) }),
+    ...(cronTimeouts !== undefined && { [APP_META.cronTimeouts]: JSON.stringify(cronTimeouts) }),
     ...(processes[0]?.workDir !== workDir && { [APP_META.directory]: workDir }),
     ...((processes[0]?.cpu !== cpu || processes[0].memory !== memory) && { [APP_META.resources]: `${cpu} ${memory}` }),
   };
 }
 
 function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): TaskGroupInput {
-  const { checkPath, hasCanary, port, sticky } = settings;
+  const { checkPath, checkTimeoutMs, hasCanary, port, restartUnhealthy, sticky } = settings;
   const tags = [...settings.tags, ...routeTags({ namespace: scope['namespace'] ?? 'default', name, domains, sticky })];
   const [domain] = checkPath === '' ? [] : domains;
   const check = {
     ...(checkPath === '' ? { Type: 'tcp' } : { Type: 'http', Path: checkPath }),
     TaskName: APP_TASK,
     Interval: nanoseconds(2_000),
-    Timeout: nanoseconds(2_000),
+    Timeout: nanoseconds(checkTimeoutMs ?? CHECK_TIMEOUT_MS),
     Header: domain === undefined ? null : proxyHeaders(domain),
   };
   // Proxies that route by tags may not know the results of checks.
   const tagging = tags.length === 0 ? {} : { Tags: tags, CanaryTags: hasCanary ? ['canary'] : null };
+  const limit = checkTimeoutMs === undefined ? '' : ` ${checkTimeoutMs}ms`;
+  const meta = {
+    ...(hasCanary && checkPath !== '' && { [APP_META.check]: `${domain ?? ''}${checkPath}${limit}` }),
+    ...(restartUnhealthy === true && { [APP_META.restartUnhealthy]: 'true' }),
+  };
   return {
-    Meta: hasCanary && checkPath !== '' ? { [APP_META.check]: `${domain ?? ''}${checkPath}` } : null,
+    Meta: Object.keys(meta).length === 0 ? null : meta,
     ShutdownDelay: nanoseconds(5_000),
     Update: updateOf(settings, hasCanary),
     ...RESTARTS,

@@ -4,6 +4,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { codeOf } from '../jobs/app-runtime.js';
 import type { AppSpec, Strings } from '../record/app-spec.js';
 import { runningProcesses } from '../record/deployed-job.js';
+import { CHECK_TIMEOUT_MS } from '../record/settings.js';
 
 type Named = Readonly<Record<string, unknown>>;
 
@@ -64,9 +65,21 @@ function describeSettings(before: AppSpec | undefined, after: AppSpec): readonly
 }
 
 function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
-  const { hasCanary: canary, healthyDeadlineMs, run = '', sticky = false, ...others } = spec.settings;
+  const {
+    hasCanary: canary,
+    healthyDeadlineMs,
+    run = '',
+    sticky = false,
+    restartUnhealthy = false,
+    checkTimeoutMs = CHECK_TIMEOUT_MS,
+    ...others
+  } = spec.settings;
   const { isolation, stopTimeoutMs } = spec.runtime;
-  const times = { healthyDeadline: formatDurationMs(healthyDeadlineMs), stopTimeout: formatDurationMs(stopTimeoutMs) };
+  const times = {
+    healthyDeadline: formatDurationMs(healthyDeadlineMs),
+    stopTimeout: formatDurationMs(stopTimeoutMs),
+    checkTimeout: formatDurationMs(checkTimeoutMs),
+  };
   return new Map([
     ...runningProcesses(spec).flatMap(({ name, count, cpu, memory }) => [
       [`count of ${name}`, `${count}`] as const,
@@ -74,7 +87,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
       [`memory of ${name}`, `${memory} MiB`] as const,
     ]),
     ['version of Node.js', spec.runtime.node ?? 'that of the nodes'],
-    ...Object.entries({ ...others, ...times, canary, run, sticky, isolation }).map(
+    ...Object.entries({ ...others, ...times, canary, run, sticky, restartUnhealthy, isolation }).map(
       ([name, value]) => [`setting ${name}`, JSON.stringify(value)] as const,
     ),
   ]);

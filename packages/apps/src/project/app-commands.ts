@@ -34,6 +34,7 @@ export interface AppCommands {
   readonly buildSteps: readonly Step[];
   /** The lines of the pre-deploy step. */
   readonly release: readonly string[];
+  readonly releaseTimeout?: string | undefined;
   readonly workers: readonly Worker[];
   readonly cron: Readonly<Record<string, CronTask>>;
   readonly warnings: readonly string[];
@@ -101,9 +102,17 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     buildSteps: earlier.buildSteps,
     // An operator in one line must not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),
+    releaseTimeout: settings.releaseTimeout,
     workers,
     cron,
-    warnings: [...procfile.warnings, ...earlier.warnings, ...workers.flatMap((each) => judgeWorker(project, each))],
+    warnings: [
+      ...procfile.warnings,
+      ...earlier.warnings,
+      ...(settings.releaseTimeout !== undefined && all.length === 0
+        ? ['"releaseTimeout" has no effect without a pre-deploy step']
+        : []),
+      ...workers.flatMap((each) => judgeWorker(project, each)),
+    ],
   };
 }
 

@@ -81,7 +81,11 @@ export async function buildProject(session: Session, app: AppState, request: Bui
   const packaged = packageApp(installation, commands, { entry, rules, terms: entryTerms, replaced, hasNodeOptions });
   requireHistory(rules, app, request, packaged.release.localData);
   const run = chosen.run ?? chooseRun(rules, targets, packaged, entry === undefined ? commands.start : undefined);
-  const settings = settingsOf({ ...chosen, run }, kept.spec);
+  // A job file of the user's may be that of an app which has long been running.
+  const settings = settingsOf(
+    { ...(isStaged && !kept.spec && { restartUnhealthy: false }), ...chosen, run },
+    kept.spec,
+  );
   if (settings.isolation === 'process' && chosen.isolation === undefined)
     warn(
       `the app keeps running without isolation, as its job does; ${terms.setting('isolation', 'sandbox')} changes that`,

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import * as v from 'valibot';
 import type { Package } from '#workstation';
 import { appError } from '../errors.js';
+import { durationMs } from './duration.js';
 
 const integer = (least: number, most = Number.MAX_SAFE_INTEGER) => {
   const message = `must be a whole number ${most === Number.MAX_SAFE_INTEGER ? `of at least ${least}` : `from ${least} to ${most}`}`;
@@ -40,6 +41,10 @@ const CRON_TASK = v.strictObject(
     at: v.pipe(TEXT, v.description('A cron expression, such as "0 3 * * *".')),
     run: COMMAND,
     timeZone: setting(TEXT, 'The time zone of the expression, such as Europe/Berlin. The default is UTC.'),
+    timeout: setting(
+      DURATION,
+      'The time after which a run is stopped, and counts as failed. By default there is none.',
+    ),
   },
   OBJECT,
 );
@@ -59,6 +64,7 @@ const OF_TARGET = {
   ),
   build: setting(COMMAND_OR_NONE, 'The command that builds the project, instead of the build script; false for none.'),
   release: setting(COMMAND_OR_NONE, 'A command that runs once before each rollout, such as a migration.'),
+  releaseTimeout: setting(DURATION, 'The time after which the pre-deploy step is stopped. By default there is none.'),
   processes: setting(
     v.record(NAME, v.union([COMMAND, PROCESS], 'must be a command, or an object with "run"'), OBJECT),
     'Commands that keep running without a port, by their names.',
@@ -80,6 +86,8 @@ const OF_TARGET = {
   port: setting(integer(0, 65_535), 'A static port; 0 gives each instance a free one.'),
   tags: setting(v.array(TEXT, 'must be a list of strings'), 'The tags of the service.'),
   checkPath: setting(matching(/^(?:\/|$)/, 'must start with /'), 'The path of an HTTP health check.'),
+  checkTimeout: setting(DURATION, 'The time in which the health check should answer.'),
+  restartUnhealthy: setting(FLAG, 'Whether an instance whose health check keeps failing is restarted.'),
   healthyDeadline: setting(DURATION, 'The time in which a new instance must become healthy.'),
   heartbeat: setting(DURATION, 'The time for which the app may block its event loop.'),
   stopTimeout: setting(DURATION, 'The time between SIGTERM and SIGKILL.'),
@@ -135,7 +143,7 @@ export function settingsProblem({ directory, manifest: { steppe = {} } }: Packag
   const problems = new Set([
     ...findLists(steppe, 'steppe'),
     ...(result.success
-      ? findSchedules(result.output, 'steppe')
+      ? findWrongTimes(result.output, 'steppe')
       : result.issues.map((issue) => describe(issue, 'steppe'))),
   ]);
   return problems.size === 0 ? undefined : `${join(directory, 'package.json')}: ${[...problems].join('; ')}`;
@@ -167,8 +175,8 @@ function findLists(value: unknown, path: string): readonly string[] {
   ];
 }
 
-function findSchedules(
-  { cron = {}, targets = {} }: v.InferOutput<typeof PACKAGE_SETTINGS>,
+function findWrongTimes(
+  { cron = {}, releaseTimeout, targets = {} }: v.InferOutput<typeof PACKAGE_SETTINGS>,
   path: string,
 ): readonly string[] {
   const own = Object.entries(cron).flatMap(([name, { at, timeZone = '' }]) =>
@@ -176,9 +184,16 @@ function findSchedules(
       (problem) => `${path}.cron.${name}: ${problem}`,
     ),
   );
+  const limits = [
+    ['releaseTimeout', releaseTimeout],
+    ...Object.entries(cron).map(([name, { timeout }]) => [`cron.${name}.timeout`, timeout]),
+  ];
   return [
     ...own,
-    ...Object.entries(targets).flatMap(([name, target]) => findSchedules(target, `${path}.targets.${name}`)),
+    ...limits.flatMap(([key, text]) =>
+      (durationMs(text) ?? Infinity) < 1_000 ? `${path}.${key} must be a duration of at least 1s` : [],
+    ),
+    ...Object.entries(targets).flatMap(([name, target]) => findWrongTimes(target, `${path}.targets.${name}`)),
   ];
 }
 

@@ -55,6 +55,9 @@ const SETTINGS = v.object({
   hasCanary: v.boolean(),
   workersWait: v.boolean(),
   sticky: v.optional(v.boolean()),
+  /** Missing for the default. */
+  checkTimeoutMs: v.optional(v.number()),
+  restartUnhealthy: v.optional(v.boolean()),
   /** Missing lets the node decide. Nodes of 0.3.0 refuse the setting. */
   run: v.optional(v.string()),
 });

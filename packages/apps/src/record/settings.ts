@@ -1,12 +1,12 @@
-import { isSteppeError, parseGoDuration } from '@steppe/values';
 import { appError } from '../errors.js';
+import { durationMs } from '../project/duration.js';
 import type { PackageSettings } from '../project/package-settings.js';
 import type { Terms } from '../terms.js';
 import { processNamed, type AppSpec, type Runtime, type ServiceSettings } from './app-spec.js';
 
 export const MIN_HEALTHY_MS = 5_000;
 export const STOP_TIMEOUT_MS = 30_000;
-const NS_PER_MS = 1e6;
+export const CHECK_TIMEOUT_MS = 2_000;
 const LEAST = [
   ['count', 1],
   ['cpu', 1],
@@ -22,7 +22,7 @@ export interface Settings extends ServiceSettings, Pick<Runtime, 'cpu' | 'memory
 
 /** @param nameOf - names a setting as the caller has given it @throws APP_SETTING_INVALID */
 export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting']): void {
-  const { port = 0, checkPath = '', heartbeat, healthyDeadline, isolation = 'sandbox', run = '' } = chosen;
+  const { port = 0, checkPath = '', healthyDeadline, isolation = 'sandbox', run = '' } = chosen;
   const check = (isValid: boolean, key: keyof PackageSettings, rule: string): void => {
     if (!isValid) throw appError('APP_SETTING_INVALID', `${nameOf(key)} must ${rule}`);
   };
@@ -32,9 +32,10 @@ export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting'])
     check((chosen[key] ?? least) >= least, key, `be at least ${least}, got ${chosen[key]}`);
   check(port >= 0 && port <= 65_535, 'port', `be between 0 and 65535, got ${port}`);
   check(checkPath === '' || checkPath.startsWith('/'), 'checkPath', `start with /, got ${checkPath}`);
-  for (const key of ['heartbeat', 'healthyDeadline', 'stopTimeout'] as const)
+  for (const key of ['heartbeat', 'healthyDeadline', 'stopTimeout', 'checkTimeout'] as const)
     check((durationMs(chosen[key]) ?? 1) > 0, key, `be a positive duration such as 30m, got ${chosen[key]}`);
-  check((durationMs(heartbeat) ?? Infinity) >= 1_000, 'heartbeat', 'be at least 1s');
+  for (const key of ['heartbeat', 'checkTimeout'] as const)
+    check((durationMs(chosen[key]) ?? Infinity) >= 1_000, key, 'be at least 1s');
   check(
     (durationMs(healthyDeadline) ?? Infinity) > MIN_HEALTHY_MS,
     'healthyDeadline',
@@ -47,6 +48,7 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
   const { settings: old, runtime } = current ?? {};
   const web = processNamed(current, 'web');
   const { port = old?.port ?? 0 } = chosen;
+  const checkTimeoutMs = durationMs(chosen.checkTimeout) ?? old?.checkTimeoutMs ?? CHECK_TIMEOUT_MS;
   return {
     count: chosen.count ?? web?.count ?? 1,
     cpu: chosen.cpu ?? runtime?.cpu ?? 100,
@@ -61,17 +63,11 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
     hasCanary: chosen.canary ?? (web === undefined || port !== old?.port ? port === 0 : old.hasCanary),
     workersWait: chosen.workersWait ?? old?.workersWait ?? true,
     ...((chosen.sticky ?? old?.sticky) === true && { sticky: true }),
+    ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
+    ...((chosen.restartUnhealthy ?? (old === undefined || old.restartUnhealthy)) === true && {
+      restartUnhealthy: true,
+    }),
     isolation: chosen.isolation ?? (runtime?.isolation === 'process' ? 'process' : undefined),
     run: (chosen.run ?? old?.run) || undefined,
   };
-}
-
-/** 0 if the text is no duration. */
-function durationMs(text: string | undefined): number | undefined {
-  try {
-    return text === undefined ? undefined : Number(parseGoDuration(text)) / NS_PER_MS;
-  } catch (error) {
-    if (!isSteppeError(error, 'DURATION_INVALID')) throw error;
-    return 0;
-  }
 }

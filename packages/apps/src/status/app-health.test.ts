@@ -23,6 +23,13 @@ test.each<[string, object, object, RegExp]>([
   ['a failed step', {}, { 'shop/release': FAILING }, /^degraded,The pre-deploy step .*why$/],
   ['a failed step before its release', {}, { 'shop/release': { ...FAILING, SubmitTime: 4 } }, /^healthy$/],
   ['a failed first step', { Releases: [] }, { 'shop/release': FAILING }, /^undeployed,.*why$/],
+  ['a step that hangs', {}, { 'shop/release': { JobStatus: 'running', SubmitTime: 6 } }, /^degraded,.*over an hour/],
+  [
+    'a step that has just begun',
+    {},
+    { 'shop/release': { JobStatus: 'running', SubmitTime: Date.now() * 1e6 } },
+    /^healthy$/,
+  ],
   ['a failing cron task', cron(), { 'shop/cron-sums': FAILING }, /^degraded,.*sums is failing: why$/],
   ['a paused cron task', cron({ Paused: true }), {}, /^degraded,.*paused/],
   ['a refused cron task', cron({ Problem: 'why' }), {}, /^degraded,.*why$/],

@@ -2,7 +2,7 @@ import type { App, JobHealth } from '@steppe/api';
 import { cronId, stepId } from '@steppe/domain/apps/internal';
 
 export interface AppProblem {
-  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron';
+  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron' | 'domain';
   readonly Message: string;
 }
 
@@ -11,6 +11,8 @@ export interface AppHealth {
   readonly Health: string;
   readonly Problems: readonly AppProblem[];
 }
+
+const LONG_STEP_MS = 3_600_000;
 
 const needsAttention = (health: JobHealth | undefined): health is JobHealth =>
   ['degraded', 'failing', 'blocked'].includes(health?.Status ?? '');
@@ -36,6 +38,11 @@ export function judgeApp(
   // A later release outdates the failure.
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
     add('release-step', `The pre-deploy step is ${step.Status}: ${step.Reason}`);
+  if (step?.JobStatus === 'running' && Date.now() - (step.SubmitTime ?? Infinity) / 1e6 > LONG_STEP_MS)
+    add(
+      'release-step',
+      `The pre-deploy step has been running for over an hour, and holds up all deployments. \`steppe job stop -namespace=${record.Namespace} ${step.ID}\` ends it`,
+    );
   for (const { Name, Paused, Problem } of Stopped ? [] : CronTasks) {
     const health = jobs.get(cronId(name, Name));
     if (Problem !== '') add('cron', `The cron task ${Name} does not follow the release: ${Problem}`);

@@ -1,13 +1,32 @@
 import type { ApiClient, App, JobHealth } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { mapLimit } from '@steppe/runtime/internal';
 import { listAppsOfJobs } from '../earlier/apps-of-jobs.js';
+import { readIngress } from '../ingress/ingress-status.js';
 import { judgeApp, type AppHealth } from './app-health.js';
+import { judgeDomains, withDomains } from './domain-health.js';
 
 /** As `app list -json` prints it. */
 type AppSummary = AppHealth & Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'>;
 
+const AT_ONCE = 64;
+
 /** @param clientFor - gives a client for one namespace, since that of `client` may be `*` */
 export async function listApps(
+  client: ApiClient,
+  clientFor: (namespace: string) => ApiClient,
+): Promise<readonly AppSummary[]> {
+  const apps = await listWithoutDomains(client, clientFor);
+  const isVisited = ({ Stopped, Domains }: AppSummary): boolean => !Stopped && Domains.length > 0;
+  if (!apps.some(isVisited)) return apps;
+  const ingress = await readIngress(client, { namespace: client.namespace });
+  return mapLimit(apps, AT_ONCE, async (app) => {
+    const route = { name: app.Name, namespace: app.Namespace, domains: app.Domains };
+    return isVisited(app) ? withDomains(app, await judgeDomains(ingress, route)) : app;
+  });
+}
+
+async function listWithoutDomains(
   client: ApiClient,
   clientFor: (namespace: string) => ApiClient,
 ): Promise<readonly AppSummary[]> {

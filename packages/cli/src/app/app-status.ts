@@ -16,7 +16,7 @@ export const appStatus = defineCommand({
   run: async ({ flags, io }) => {
     const { client, app } = await openApp(flags, io);
     const { job } = app;
-    const { status, readWarnings } = await readAppReport(client, app);
+    const { status, warnings } = await readAppReport(client, app);
     const sections =
       flags.json === true
         ? [JSON.stringify(status, null, 4)]
@@ -24,7 +24,7 @@ export const appStatus = defineCommand({
           ? [factsOf(status, []), ...tablesOf(status)]
           : await describeDeployed(client, status, job);
     io.writeOut(`${sections.filter((text) => text !== '').join('\n\n')}\n`);
-    (await readWarnings()).forEach(warnTo(io));
+    warnings.forEach(warnTo(io));
     return 0;
   },
 });

@@ -9,6 +9,8 @@ export const SETTING_FLAGS = {
   port: { kind: 'int', usage: 'static port; initially 0, which gives each instance a free one' },
   tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
   'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },
+  'check-timeout': { kind: 'string', usage: 'time in which the health check should answer; initially 2s' },
+  'restart-unhealthy': { kind: 'bool', usage: 'restart an instance whose check keeps failing; true for a new app' },
   'healthy-deadline': { kind: 'string', usage: 'time for a new instance to become healthy; initially 1m' },
   heartbeat: { kind: 'string', usage: 'time for which the app may block its event loop; initially 10s' },
   'stop-timeout': { kind: 'string', usage: 'time between SIGTERM and SIGKILL; initially 30s' },
@@ -37,6 +39,8 @@ export const SETTING_FLAGS = {
 const KEYS: Readonly<Record<string, keyof PackageSettings>> = {
   tag: 'tags',
   'check-path': 'checkPath',
+  'check-timeout': 'checkTimeout',
+  'restart-unhealthy': 'restartUnhealthy',
   'healthy-deadline': 'healthyDeadline',
   'stop-timeout': 'stopTimeout',
 };

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { App, JobHealth } from '@steppe/api';
+import type { App, IngressStatus, JobHealth } from '@steppe/api';
 import { appHealth, healthFinder } from './app-health.js';
 
 const RELEASE = { Version: 3, Time: 10, Outcome: 'deployed' };
@@ -17,9 +17,29 @@ test.each<[string, string, object, object]>([
   ['not deployed', '', { Releases: [] }, {}],
   ['stopped', '', { Stopped: true }, {}],
 ])('an app is %s: %s', (status, reason, changes, jobs) => {
-  const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [TASK], ...changes };
+  const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [TASK], Domains: [], ...changes };
   const healths = Object.entries({ shop: {}, 'shop/cron-report': {}, ...jobs }).map(
     ([ID, health]) => ({ ID, Namespace: 'default', Status: 'healthy', ...health }) as JobHealth,
   );
   expect(appHealth(app as unknown as App, healthFinder(healths))).toMatchObject({ status, reason });
+});
+
+const OWN = { Name: 'a.test', Namespace: 'default', App: 'shop' };
+
+test.each<[string, string, object | undefined]>([
+  ['healthy', '', {}],
+  ['unknown', 'not known', undefined],
+  ['degraded', 'No ingress', { Namespaces: [] }],
+  ['degraded', 'not running', { Address: '' }],
+  ['degraded', 'another app', { Domains: [{ ...OWN, Taken: true }] }],
+  ['degraded', 'share', { Shares: [{ Namespace: 'default', LeftOut: [{ Job: 'shop', Domains: 1 }] }] }],
+  ['degraded', 'no certificate', { Uncertified: ['a.test'] }],
+])('an app with a domain is %s: %s', (status, reason, changes) => {
+  const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [], Domains: ['a.test'] };
+  const ingress = changes && { Address: '192.0.2.1', Namespaces: ['default'], Domains: [OWN], ...changes };
+  const find = () => ({ Status: 'healthy' }) as JobHealth;
+  expect(appHealth(app as unknown as App, find, ingress as IngressStatus | undefined)).toMatchObject({
+    status,
+    reason: expect.stringContaining(reason),
+  });
 });

@@ -1,4 +1,4 @@
-import type { App, JobHealth } from '@steppe/api';
+import type { App, IngressStatus, JobHealth } from '@steppe/api';
 import { cronId, stepId } from '@steppe/api/internal';
 import { TROUBLED } from '../overview/job-problems.js';
 
@@ -29,7 +29,7 @@ function troubleOf(health: JobHealth | undefined, lead = ''): readonly JobHealth
 }
 
 /** Combines the health of an app's jobs. One-off commands say nothing about the app. */
-export function appHealth(app: App, find: FindHealth): AppHealth {
+export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): AppHealth {
   const { Name, Namespace, Stopped, Releases, CronTasks } = app;
   const [newest] = Releases;
   const service = find(Namespace, Name);
@@ -50,6 +50,7 @@ export function appHealth(app: App, find: FindHealth): AppHealth {
       const lead = `Cron task "${task}": `;
       return [...troubleOf(health, lead), ...recorded(lead, Problem)];
     }),
+    ...(Stopped || ingress === undefined ? [] : recorded('', domainProblem(app, ingress))),
   ];
   const verdict = (status: string, reason = ''): AppHealth => ({ status, reason: causes[0]?.Reason ?? reason, causes });
   if (Stopped) return verdict('stopped');
@@ -59,7 +60,23 @@ export function appHealth(app: App, find: FindHealth): AppHealth {
   if (service?.Status === 'deploying') return verdict('deploying', inAppTerms(service.Reason));
   if (service === undefined || tasks.some(({ health, Paused }) => health === undefined && !Paused))
     return verdict('unknown', 'The health of one of its jobs is not known');
+  if (service.Status === 'healthy' && app.Domains.length > 0 && ingress === undefined)
+    return verdict('unknown', 'It is not known whether the ingress serves it');
   return verdict(service.Status);
+}
+
+/** Why visitors do not reach an app; empty if they do. */
+function domainProblem({ Name, Namespace, Domains }: App, ingress: IngressStatus): string {
+  if (Domains.length === 0) return '';
+  if (!ingress.Namespaces.includes(Namespace)) return 'No ingress serves the domains of its namespace';
+  if (ingress.Address === '') return 'The ingress is not running, so no domain answers';
+  const taken = ingress.Domains.find((each) => each.Taken && each.Namespace === Namespace && each.App === Name);
+  if (taken !== undefined) return `The domain ${taken.Name} belongs to another app`;
+  const share = ingress.Shares?.find((each) => each.Namespace === Namespace);
+  if (share?.LeftOut.some((each) => each.Job === Name && each.Domains > 0))
+    return 'The ingress leaves out domains of it, because its namespace exceeds its share';
+  const bare = Domains.find((domain) => ingress.Uncertified?.includes(domain));
+  return bare === undefined ? '' : `The domain ${bare} has no certificate`;
 }
 
 function releaseFailure({ Releases: [newest, before] }: App): string {

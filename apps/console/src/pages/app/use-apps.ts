@@ -18,14 +18,16 @@ export function useApps(namespace: string | undefined): Live<readonly AppRow[]> 
   const scope = { namespace: namespace ?? '' };
   const apps = useLive(namespace === undefined ? undefined : '/v1/steppe/apps', scope);
   const healths = useLive(apps.value?.length ? '/v1/jobs/health' : undefined, { ...scope, filter });
+  const hasDomains = apps.value?.some(({ Domains }) => Domains.length > 0) === true;
+  const ingress = useLive(hasDomains ? '/v1/steppe/ingress' : undefined, scope);
   return useMemo(() => {
     const find = healthFinder(healths.value);
     const isLoading = apps.value?.length !== 0 && (healths.value ?? healths.problem) === undefined;
     const rows = apps.value?.map((app) => ({
       ...app,
-      health: appHealth(app, find),
+      health: appHealth(app, find, ingress.value),
       service: find(app.Namespace, app.Name),
     }));
     return { ...healths, ...apps, value: isLoading ? undefined : rows };
-  }, [apps, healths]);
+  }, [apps, healths, ingress]);
 }

@@ -1,0 +1,73 @@
+// Whether visitors reach an app at its domains.
+import { mapLimit } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { ingressWarnings } from '../ingress/domain-check.js';
+import type { IngressView } from '../ingress/ingress-status.js';
+import {
+  askCertificate,
+  certificateProblem,
+  isOrderWaiting,
+  ORDER_IS_WAITING,
+} from '../ingress/presented-certificate.js';
+import type { Route } from '../ingress/routes.js';
+import { leavesOutDomains, shareWarnings } from '../ingress/share-problems.js';
+import type { AppHealth } from './app-health.js';
+
+export interface DomainFinding {
+  readonly text: string;
+  /** What it makes of a healthy app; missing if visitors are served. */
+  readonly health?: 'degraded' | 'unknown';
+}
+
+const PROBES = { askCertificate, isOrderWaiting };
+
+/** It asks the ingress for each certificate, which can take seconds. */
+export async function judgeDomains(
+  ingress: IngressView,
+  route: Route,
+  probes = PROBES,
+): Promise<readonly DomainFinding[]> {
+  const { namespace, name, domains } = route;
+  const isOverShare = leavesOutDomains(ingress, namespace, name);
+  const isUp = ingress.Namespaces?.includes(namespace) === true && ingress.Address !== '';
+  const ofCertificates = await mapLimit(isUp ? domains : [], 32, (domain) =>
+    judgeCertificate(ingress.Address, domain, isOverShare, probes),
+  );
+  return [
+    ...ingressWarnings(ingress, route).map((text) => ({ text, health: 'degraded' as const })),
+    ...shareWarnings(ingress, namespace, name).map((text) => ({
+      text,
+      ...(isOverShare && { health: 'degraded' as const }),
+    })),
+    ...ofCertificates.flat(),
+  ];
+}
+
+async function judgeCertificate(
+  address: string,
+  domain: string,
+  isOverShare: boolean,
+  probes: typeof PROBES,
+): Promise<readonly DomainFinding[]> {
+  try {
+    const validity = await probes.askCertificate(address, domain);
+    const problem = certificateProblem(validity, Date.now());
+    if (problem === undefined) return [];
+    const effect = (validity?.untilMs ?? 0) <= Date.now() && { health: 'degraded' as const };
+    const finding = (text: string): readonly DomainFinding[] => [{ text: `the domain ${domain} ${text}`, ...effect }];
+    if (await probes.isOrderWaiting(address, domain)) return finding(`${problem}, and ${ORDER_IS_WAITING}`);
+    if (validity === null && isOverShare) return finding('is not served, and may be among those that are left out');
+    return finding(`${problem}; \`steppe doctor\` shows what to do`);
+  } catch (error) {
+    return [{ text: `the certificate of ${domain} could not be checked: ${errorMessage(error)}`, health: 'unknown' }];
+  }
+}
+
+/** An app is healthy only if visitors are known to be served. */
+export function withDomains<App extends AppHealth>(app: App, findings: readonly DomainFinding[]): App {
+  const harms = findings.filter(({ health }) => health !== undefined);
+  if (harms.length === 0 || app.Health === 'stopped') return app;
+  const worst = harms.some(({ health }) => health === 'degraded') ? 'degraded' : 'unknown';
+  const problems = harms.map(({ text }) => ({ Kind: 'domain', Message: text.charAt(0).toUpperCase() + text.slice(1) }));
+  return { ...app, Health: app.Health === 'healthy' ? worst : app.Health, Problems: [...app.Problems, ...problems] };
+}
