@@ -8,6 +8,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { whyNoIngress } from '../ingress/ingress-cluster.js';
+import { MISHAPS, type MishapName } from './bystander/mishaps.js';
 import { ACTS, type ActName } from './bystander/rival-acts.js';
 import { runBystander } from './bystander/run-bystander.js';
 import { MACHINE_FAULTS, type MachineFault } from './machine-faults.js';
@@ -76,10 +77,15 @@ async function watchBystander(): Promise<never> {
   const [rounds = 1, first = 1] = positionals.map(Number);
   const reason = whyNoIngress();
   if (reason !== undefined) refuse(`The bystander test cannot run: ${reason}.`);
-  const unknown = values.fault?.find((name) => !Object.hasOwn(ACTS, name));
-  if (unknown !== undefined) refuse(`There is no fault "${unknown}". Choose from ${Object.keys(ACTS).join(', ')}.`);
+  const known = Object.keys({ ...ACTS, ...MISHAPS });
+  const unknown = values.fault?.find((name) => !known.includes(name));
+  if (unknown !== undefined) refuse(`There is no fault "${unknown}". Choose from ${known.join(', ')}.`);
   const seeds = Array.from({ length: rounds }, (_, n) => first + n);
-  const harms = await runBystander({ seeds, ...(values.fault && { acts: values.fault as ActName[] }) }, tell);
+  const chosen = values.fault && {
+    acts: values.fault.filter((name): name is ActName => name in ACTS),
+    mishaps: values.fault.filter((name): name is MishapName => name in MISHAPS),
+  };
+  const harms = await runBystander({ seeds, ...chosen }, tell);
   for (const harm of harms) console.error(harm);
   if (harms.length === 0) console.log(`The bystander came to no harm in ${rounds} rounds.`);
   process.exit(harms.length === 0 ? 0 : 1);

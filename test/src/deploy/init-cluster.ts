@@ -19,7 +19,7 @@ const LOAD = `
   // Acts as a proxy that polls for healthy instances, and keeps the last ones during an election.
   const discover = async () => service === undefined ? [target] :
     (await (await fetch(server + '/v1/service/' + service + '?healthy=true', { headers })).json()).map(({ Address, Port }) => 'http://' + Address + ':' + Port + path);
-  const outcomes = new Set();
+  const outcomes = new Map();
   let urls = await discover();
   let turn = 0;
   const request = async () => {
@@ -30,7 +30,8 @@ const LOAD = `
   const repeat = async (step) => {
     do await step(); while (!existsSync(directory + '/stop'));
   };
-  const send = async () => outcomes.add(await request().catch((error) => pause(50, String(error.cause ?? error))));
+  const count = (outcome) => outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
+  const send = async () => count(await request().catch((error) => pause(50, String(error.cause ?? error))));
   await send();
   writeFileSync(directory + '/started', '');
   await Promise.all([repeat(async () => (urls = await pause(500).then(discover).catch(() => urls))), ...[1, 2, 3, 4].map(() => repeat(send))]);
@@ -91,11 +92,15 @@ export class InitCluster {
   }
 
   /** @param target - a URL, or a service and a path such as `shop/version` @returns the distinct answers and errors */
-  async underLoad(
+  async underLoad(target: string, work: () => Promise<void>, options?: LoadOptions): Promise<unknown> {
+    return [...(await this.countAnswers(target, work, options)).keys()];
+  }
+
+  async countAnswers(
     target: string,
     work: () => Promise<void>,
     { ca = '/run/shared/ca.pem', isOnlyStatus = false }: LoadOptions = {},
-  ): Promise<unknown> {
+  ): Promise<ReadonlyMap<string, number>> {
     const directory = writeFiles(createTempDirectory(), { 'load.mjs': LOAD });
     const environment = `NODE_EXTRA_CA_CERTS=${ca} TOKEN=$(cat /run/shared/management.token) ONLY_STATUS=${isOnlyStatus ? 1 : ''}`;
     const load = this.reader.on(
@@ -108,6 +113,6 @@ export class InitCluster {
     } finally {
       writeFiles(directory, { stop: '' });
     }
-    return JSON.parse(await load);
+    return new Map(JSON.parse(await load) as [string, number][]);
   }
 }

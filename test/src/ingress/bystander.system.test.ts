@@ -10,7 +10,7 @@ skipUnless(test, reason === undefined, reason ?? '')(
   'an app serves, deploys, restarts and gets a certificate, whatever another team submits',
   async () => {
     const acts = ['file', 'chains', 'tcp', 'takeover', 'domains', 'reads'] as const;
-    expect(await runBystander({ seeds: [1], acts }, () => undefined)).toEqual([]);
+    expect(await runBystander({ seeds: [1], acts, mishaps: [] }, () => undefined)).toEqual([]);
   },
   900_000,
 );

@@ -15,15 +15,17 @@ export function whyNoIngress(): string | undefined {
 /** It answers with its version while it is well, and redirects whatever has not come through a proxy. */
 const serverText = (version: string): string => `
   let status = 200;
+  let checkMs = 100;
   require('http').createServer(async (request, response) => {
     const [, path, value] = request.url.split('/');
     if (path === 'status') return response.end(String((status = Number(value))));
+    if (path === 'slow') return response.end(String((checkMs = Number(value))));
     if (path === 'health' && request.headers['x-forwarded-proto'] !== 'https') return response.writeHead(301, { location: 'https://' + request.headers.host }).end();
     if (path === 'call') return fetch('http://' + value).then((reply) => reply.text()).catch((error) => String(error.cause)).then((text) => response.end(text));
     if (path === 'stream') return response.write('begin '), setTimeout(() => response.end('end'), value);
     if (path === 'late') return setTimeout(() => response.end('late'), value);
     const body = { port: process.env.PORT, query: new URL(request.url, 'http://host').searchParams.get('q'), visitor: request.headers['x-forwarded-for'] }[path] ?? '${version}';
-    request.resume().on('end', () => setTimeout(() => response.writeHead(path === 'health' ? status : 200).end(body), 100));
+    request.resume().on('end', () => setTimeout(() => response.writeHead(path === 'health' ? status : 200).end(body), path === 'health' ? checkMs : 100));
   }).listen(process.env.PORT);`;
 
 /** A cluster with Traefik on its clients, and Pebble on the workstation. */

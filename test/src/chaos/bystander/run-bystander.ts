@@ -1,10 +1,11 @@
-// One team's app gets constant requests through Traefik, while another team does what its token allows.
+// One team's app gets constant requests through Traefik, while another team does what its token allows, and mishaps befall it.
 import { eventually, SeededRandom } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
 import assert from 'node:assert/strict';
 import { ADDRESSES } from '../../docs/page-reader.js';
-import { ACME_FLAGS, IngressCluster } from '../../ingress/ingress-cluster.js';
+import { ACME_FLAGS, IngressCluster, ROOTS } from '../../ingress/ingress-cluster.js';
 import { seconds } from '../run-chaos.js';
+import { MISHAPS, WatchedApp, type MishapName } from './mishaps.js';
 import { ACTS, DOMAIN, drawActs, HUGE_FILE, thiefJob, type ActName } from './rival-acts.js';
 import { taggedJob, Team } from './team.js';
 
@@ -13,6 +14,8 @@ export interface BystanderSettings {
   readonly seeds: readonly number[];
   /** Default: each seed draws its own. */
   readonly acts?: readonly ActName[];
+  /** They follow the acts of each round, in seeded order. Default: all. */
+  readonly mishaps?: readonly MishapName[];
 }
 
 const ACTS_PER_SEED = 8;
@@ -27,9 +30,14 @@ export async function runBystander(
 ): Promise<readonly string[]> {
   const run = new BystanderRun(tell);
   try {
-    await run.start(settings.seeds.length);
-    for (const seed of settings.seeds) if (run.harms.length === 0) await run.playRound(seed, settings.acts);
-    if (run.harms.length === 0) await run.restartProxy();
+    const { seeds, acts, mishaps = Object.keys(MISHAPS) as MishapName[] } = settings;
+    await run.start(seeds.length);
+    if (mishaps.length > 0) await run.cluster.joinClient('client-2');
+    for (const seed of seeds) {
+      if (run.harms.length === 0 && acts?.length !== 0) await run.playRound(seed, acts);
+      await run.playMishaps(seed, mishaps);
+    }
+    if (run.harms.length === 0 && acts?.length !== 0) await run.restartProxy();
     return run.harms;
   } finally {
     await run.cluster.hosts.remove();
@@ -100,6 +108,22 @@ class BystanderRun {
       if (Restarts > 0) this.harms.push(`seed ${seed}: the task ${name} of the ingress has restarted`);
   }
 
+  async playMishaps(seed: number, names: readonly MishapName[]): Promise<void> {
+    const { cluster } = this;
+    const random = new SeededRandom(seed);
+    const app = new WatchedApp(cluster);
+    const drawn = names.map((name) => ({ name, place: random.next() })).toSorted((a, b) => a.place - b.place);
+    // Starvation must outlast the time for which the app may block.
+    if (drawn.length > 0)
+      await this.#step(`seed ${seed}: deploy`, () =>
+        this.#deploy('alone', [], { heartbeat: '5s' }).then(() => undefined),
+      );
+    for (const { name } of drawn)
+      await this.#step(`seed ${seed}: ${name}`, () =>
+        app.suffer(name, (work) => cluster.countAnswers(`https://${DOMAIN}`, work, { ca: ROOTS })),
+      );
+  }
+
   /** Requests fail meanwhile, so this comes after the rounds. */
   async restartProxy(): Promise<void> {
     const { cluster } = this;
@@ -127,11 +151,11 @@ class BystanderRun {
     }
   }
 
-  #deploy(version: string, domains: readonly string[]): Promise<string> {
+  #deploy(version: string, domains: readonly string[], settings: object = {}): Promise<string> {
     return this.cluster.deploy(
       'shop',
       version,
-      { ...APP, domain: [DOMAIN, ...domains] },
+      { ...APP, ...settings, domain: [DOMAIN, ...domains] },
       `${this.#shop.steppe} deploy`,
     );
   }
