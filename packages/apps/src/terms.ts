@@ -12,6 +12,7 @@ export interface Terms {
   readonly force: string;
   readonly values: string;
   readonly givenValues: string;
+  readonly keepValues: string;
   readonly skipBuild: string;
   readonly newVolumes: string;
   /** A deployment with that setting. */
@@ -44,6 +45,7 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     force: '-force',
     values: '-env-file',
     givenValues: 'the file',
+    keepValues: '-keep-values',
     skipBuild: '-skip-build',
     newVolumes: '-new-volumes',
     deployAnew: '`steppe deploy -new-volumes`',
@@ -64,6 +66,7 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     force: 'the option "force"',
     values: 'the option "values"',
     givenValues: 'the option "values"',
+    keepValues: '"keepValues"',
     skipBuild: 'the option "skipBuild"',
     newVolumes: '"newVolumes"',
     deployAnew: 'a change of code with "newVolumes"',

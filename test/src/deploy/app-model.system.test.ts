@@ -23,11 +23,13 @@ const STEPS = 20;
 const KINDS = [
   'deploy',
   'deploy',
+  'race',
   'value',
   'value',
   'scale',
   'revert',
   'revert',
+  'revertCode',
   'switch',
   'restart',
   'collect',
@@ -80,7 +82,10 @@ async function command(
   const client = new ApiClient({ transport: { ...direct, send }, retries: 0 });
   try {
     const app = await readApp(client, name);
-    const { status } = await applyPlan(client, planChange(app, await change(client, app)), { signal: death.signal });
+    const { status } = await applyPlan(client, planChange(app, await change(client, app)), {
+      signal: death.signal,
+      onReplan: () => undefined,
+    });
     return { isSubmitted, status };
   } catch (error) {
     if (!death.signal.aborted) throw error;
@@ -171,12 +176,14 @@ test.concurrent.each(SEEDS)(
       // Chance alone would rarely repeat a revert.
       const kind =
         history.at(-1)?.startsWith('revert') === true && below(3) === 0
-          ? 'revert'
+          ? (['revert', 'revertCode'] as const)[below(2)]!
           : model.isStopped && below(3) === 0
             ? 'switch'
             : KINDS[below(KINDS.length)]!;
       const lifetime =
-        below(2) === 0 ? Infinity : below(kind === 'deploy' || kind === 'failure' ? 130 : kind === 'value' ? 70 : 26);
+        below(2) === 0
+          ? Infinity
+          : below(['deploy', 'race', 'failure'].includes(kind) ? 130 : kind === 'value' ? 70 : 26);
       history.push(`${kind}:${lifetime}`);
       const run = async (change: Parameters<typeof command>[2], effect: () => unknown) => {
         const { isSubmitted, status } = await command(name, lifetime, change);
@@ -184,11 +191,17 @@ test.concurrent.each(SEEDS)(
         expect([undefined, kind === 'failure' ? 'failed' : model.isStopped ? 'stored' : 'deployed']).toContain(status);
       };
       try {
-        if (kind === 'deploy') {
+        if (kind === 'deploy' || kind === 'race') {
           // Code that has not arrived, or was taken back, is deployed again.
           if (code === model.current.code) code = step;
           const next = code;
-          await run(deploy(next), () => model.release({ code: next }));
+          const overtaken: Parameters<typeof command>[2] = async (client, app) => {
+            const change = await deploy(next)(client, app);
+            await command(name, Infinity, setValue(`v${step}`));
+            model.release({ value: `v${step}` });
+            return change;
+          };
+          await run(kind === 'race' ? overtaken : deploy(next), () => model.release({ code: next }));
         } else if (kind === 'value') await run(setValue(`v${step}`), () => model.release({ value: `v${step}` }));
         else if (kind === 'scale') {
           const web = 3 - model.count;
@@ -201,8 +214,15 @@ test.concurrent.each(SEEDS)(
             () => ({ kind }),
             () => model.revert(),
           );
-        else if (kind === 'revert')
-          await expect(command(name, Infinity, () => ({ kind }))).rejects.toThrow('no earlier stable');
+        else if (kind === 'revertCode' && model.canRevertCode)
+          await run(
+            () => ({ kind: 'revert', keepValues: true }),
+            () => model.revertCode(),
+          );
+        else if (kind === 'revert' || kind === 'revertCode')
+          await expect(
+            command(name, Infinity, () => ({ kind: 'revert', keepValues: kind === 'revertCode' })),
+          ).rejects.toThrow('no earlier stable');
         else if (kind === 'switch' && model.isStopped)
           await run(
             () => ({ kind: 'start' }),

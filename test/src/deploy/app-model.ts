@@ -9,7 +9,7 @@ export class AppModel {
   count = 1;
   isStopped = false;
   /** Those that have served, and from which nobody has gone back. */
-  readonly #served: Content[] = [];
+  #served: Content[] = [];
   /** Waits for the start of a stopped app. */
   #waiting: Content | undefined;
   #isReverted = false;
@@ -37,6 +37,20 @@ export class AppModel {
   revert(): void {
     if (!this.#isReverted && this.#waiting === undefined) this.#served.pop();
     this.#waiting = undefined;
+    this.#isReverted = true;
+  }
+
+  get canRevertCode(): boolean {
+    return this.#isReverted || this.#served.some(({ code }) => code !== this.current.code);
+  }
+
+  /** A revert that keeps the values takes back every release of the current code. */
+  revertCode(): void {
+    if (this.#isReverted) return;
+    const { code, value } = this.current;
+    this.#served = this.#served.filter((each) => each.code !== code);
+    this.#waiting = undefined;
+    if (this.current.value !== value) this.release({ value });
     this.#isReverted = true;
   }
 

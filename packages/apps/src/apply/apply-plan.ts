@@ -1,19 +1,20 @@
 import type { ApiClient, Job, JobInput, JobRegisterResponse } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { isSteppeError } from '@steppe/values';
 import { checkOptions } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
 import { own, SESSION_OPTIONS, sessionOf } from '../arguments.js';
 import { appError } from '../errors.js';
 import type { AppEvent, Session } from '../events.js';
-import { requireFreeDomains } from '../ingress/domain-check.js';
+import { judgeTakeover, requireFreeDomains } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { withSource } from '../jobs/job-source.js';
 import { kindOf } from '../plan/describe-changes.js';
 import type { FullPlan, Plan, ReleaseAction } from '../plan/plan.js';
 import { releaseOf } from '../plan/spec-of-build.js';
 import type { ProjectBuild } from '../project/project-build.js';
-import type { AppState } from '../record/app-state.js';
+import { changedError, type AppState } from '../record/app-state.js';
 import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { sendHelper } from '../uploads/helper-files.js';
@@ -21,6 +22,7 @@ import { ensureVolumes } from '../volumes/app-volumes.js';
 import { awaitEnd, awaitRollout } from './await-rollout.js';
 import { compileModules } from './compile-modules.js';
 import type { Outcome, Rollout } from './outcome.js';
+import { planAgain } from './plan-again.js';
 import { planJob, registerJob, requireRoom } from './register-job.js';
 import { runReleaseStep, stepJobsOf } from './release-step.js';
 import { storeInitialValues, storeValues } from './stored-env.js';
@@ -31,22 +33,48 @@ export interface ApplyOptions {
   /** Recorded beside the name of the token. */
   readonly author?: string | undefined;
   readonly onEvent?: ((event: AppEvent) => void) | undefined;
+  /**
+   * With this, a deployment that another change has overtaken is planned again without a new build, unless it would undo that change.
+   * The function gets each new plan before it is applied, and can throw to prevent that.
+   */
+  readonly onReplan?: ((plan: Plan) => void) | undefined;
   /** Ends the waiting. The servers still finish a change that they have. */
   readonly signal?: AbortSignal | undefined;
 }
+
+const MAX_REPLANS = 3;
 
 type Applying = Session & Pick<ApplyOptions, 'author' | 'detach'>;
 
 /**
  * Applies a plan, and follows its rollout. One request submits the change: nothing before it affects what serves, and the servers do
  * all that follows it.
- * @throws APP_CHANGED if the app has changed since it was read
+ * @throws APP_CHANGED if the app has changed since it was read, and `onReplan` is missing or cannot help
  */
 export async function applyPlan(client: ApiClient, plan: Plan, options: ApplyOptions = {}): Promise<Outcome> {
-  checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', ...SESSION_OPTIONS });
-  const full = own<FullPlan>(plan, 'action', 'planChange');
+  checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', onReplan: 'function', ...SESSION_OPTIONS });
+  let full = own<FullPlan>(plan, 'action', 'planChange');
+  const { onReplan } = options;
+  const session = { ...options, ...sessionOf(client, full.app, options) };
+  for (let replans = 0; ; replans += 1) {
+    let mayReplan = onReplan !== undefined && replans < MAX_REPLANS;
+    const report = (event: AppEvent): void => {
+      if (event.type === 'submitted') mayReplan = false;
+      session.report(event);
+    };
+    try {
+      return await applyOnce({ ...session, report }, full);
+    } catch (error) {
+      const next = mayReplan && isSteppeError(error, 'APP_CHANGED') ? await planAgain(session, full) : undefined;
+      if (next === undefined) throw error;
+      onReplan?.(next);
+      full = next;
+    }
+  }
+}
+
+async function applyOnce(session: Applying, full: FullPlan): Promise<Outcome> {
   const { app, action } = full;
-  const session = { ...options, ...sessionOf(client, app, options) };
   session.signal?.throwIfAborted();
   await checkPlan(session, full);
   if (action.type !== 'release') return applyAction(full, session);
@@ -61,9 +89,11 @@ export async function checkPlan({ client, report }: Session, { app, action }: Fu
   if (action.type === 'version' && action.needsRoom) await requireRoomFor(client, app, action.job);
   if (action.type !== 'release') return;
   const { domains, settings } = action.spec;
+  const warn = messagesTo(report, 'warning');
   await serversOf(app).checkDomains(client, app, action);
   if (action.build !== undefined || !isDeepStrictEqual(domains, app.spec?.domains))
-    await requireFreeDomains(client, { ...app, domains, sticky: settings.sticky }, messagesTo(report, 'warning'));
+    await requireFreeDomains(client, { ...app, domains, sticky: settings.sticky }, warn);
+  (await judgeTakeover(client, app, action.spec)).forEach(warn);
 }
 
 const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput): Promise<void> =>
@@ -112,6 +142,7 @@ async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> 
       const cronJobs = await prepareRelease(session, app, action);
       const failure = await runReleaseStep(session, app, action);
       if (failure !== undefined) return failure;
+      await requireSameInitialValues(client, app);
       signal?.throwIfAborted();
       const content = action.build === undefined ? { Job: action.job } : withSource(action.job);
       written = await servers.submitRelease(client, app, { action, content, cronJobs, author });
@@ -119,6 +150,13 @@ async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> 
   }
   report({ type: 'submitted', evaluationId: written.EvalID, warnings: written.Warnings });
   return settle(await follow(session, plan, written));
+}
+
+/** They are not part of a job, so its index does not protect them. @throws APP_CHANGED */
+async function requireSameInitialValues(client: ApiClient, app: AppState): Promise<void> {
+  const record = app.job === undefined ? await serversOf(app).readRecord(client, app) : undefined;
+  if (record?.Releases.length === 0 && !isDeepStrictEqual(record.InitialValues, app.record.InitialValues))
+    throw changedError(app, 'it has other values');
 }
 
 async function follow(session: Applying, { app, action }: FullPlan, written: JobRegisterResponse): Promise<Rollout> {

@@ -7,8 +7,11 @@ import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { messagesTo, placementFailures, watchUntil } from '#workstation';
 import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
+import type { Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
+import { rightsOf } from '../record/job-rights.js';
+import { changedValues, currentKeys } from '../record/stored-values.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome, Rollout } from './outcome.js';
@@ -29,6 +32,7 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
   judgeHelper(job).forEach(warn);
+  if (revert !== undefined) judgeRevert(app, revert).forEach(warn);
   if (own !== undefined && own.Status !== 'successful')
     return { outcome: await readFailure(session.client, job, own, revert), isReverted: revert !== undefined };
   // The scheduler skips a version that another has replaced before its turn.
@@ -40,7 +44,16 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
 interface Revert {
   /** The version that it repeats. */
   readonly to: number;
+  readonly storedKeys: Strings;
   readonly status: Deployment['Status'];
+}
+
+/** The failed version may have carried values whose own rollout it has cancelled, or that were set while the app was stopped. */
+function judgeRevert(app: AppState, { to, storedKeys }: Revert): readonly string[] {
+  const names = changedValues(currentKeys(app), storedKeys).join(', ');
+  return names === ''
+    ? []
+    : [`the revert to version ${to} also undoes the earlier changes to ${names}; \`steppe app env\` repeats them`];
 }
 
 /** The servers write a revert in the transaction of the failure, as the next version, which repeats the last stable one. */
@@ -57,7 +70,8 @@ async function awaitRevert(session: Session, failed: Deployment): Promise<Revert
     (options) => client.watch('/v1/job/{id}/evaluations', { id }, options),
     (all) => !all.some(({ Status, TriggeredBy }) => Status === 'pending' && TriggeredBy === 'deployment-watcher'),
   );
-  return { to: stable.Version, status: (await awaitDeployment(session, id, next.Version))?.Status ?? 'pending' };
+  const status = (await awaitDeployment(session, id, next.Version))?.Status ?? 'pending';
+  return { to: stable.Version, storedKeys: rightsOf(stable).storedKeys, status };
 }
 
 async function readFailure(

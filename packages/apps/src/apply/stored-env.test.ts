@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
+import { absentApp } from '../record/app-state.js';
 import { assignItems } from '../record/stored-values.js';
 import { withoutUnused } from './stored-env.js';
 
@@ -9,7 +10,9 @@ test('a changed value gets a new item; only items of an hour ago that no version
   const kept = { [`A-${old}`]: 'used', [`B-${old}`]: 'same', [`C-${old + 1}`]: 'recent', own: 'not ours' };
   const values = new Map(Object.entries({ A: 'changed', B: 'same' }));
   const items = Object.fromEntries(Object.entries(kept).map(([key, value]) => [key, new Secret(value)]));
-  expect(assignItems({ items, caller: 'command', readAtMs: nowMs }, values).keys).toEqual({
+  expect(
+    assignItems({ ...absentApp('default', { name: 'shop', caller: 'command' }), items, readAtMs: nowMs }, values).keys,
+  ).toEqual({
     A: `A-${nowMs}`,
     B: `B-${old}`,
   });

@@ -27,12 +27,13 @@ export const withoutUnused = (stored: Strings, used: ReadonlySet<string>, nowMs:
 export async function storeValues(
   client: ApiClient,
   app: AppState,
-  { spec, items, revertOf }: ReleaseAction,
+  { spec, items, revertOf, keepsValues = false }: ReleaseAction,
   batch: readonly BatchJob[],
 ): Promise<void> {
   await addItems(client, app, variablePath(app.name), revealed(items));
   // The processes of an earlier version still have theirs.
-  const processes = revertOf === undefined ? spec.processes.filter(({ name }) => PART_NAME.test(name)) : [];
+  const processes =
+    revertOf === undefined || keepsValues ? spec.processes.filter(({ name }) => PART_NAME.test(name)) : [];
   const paths = [
     ...processes.map(({ name }) => variablePath(app.name, name)),
     ...batch.map(({ variable }) => variable),

@@ -1,6 +1,9 @@
-import type { ApiClient } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { appError } from '../errors.js';
+import type { AppSpec } from '../record/app-spec.js';
+import type { AppState } from '../record/app-state.js';
+import { rightsOf } from '../record/job-rights.js';
 import { INGRESS } from './ingress-settings.js';
 import { readIngress, type IngressView } from './ingress-status.js';
 import type { Route } from './routes.js';
@@ -24,6 +27,45 @@ export async function requireFreeDomains(client: ApiClient, route: Route, warn: 
     );
   for (const text of ingressWarnings(ingress, route)) warn(text);
 }
+
+/** Names the values that an app lacks, although the app whose domain it takes over has them. The token may not see that app. */
+export async function judgeTakeover(
+  client: ApiClient,
+  app: AppState,
+  { domains, runtime }: AppSpec,
+): Promise<readonly string[]> {
+  const added = domains.filter((domain) => app.spec?.domains.includes(domain) !== true);
+  if (added.length === 0) return [];
+  const { Namespaces = [], Domains = [] } = (await unlessRefused(readIngress(client))) ?? {};
+  if (!Namespaces.includes(app.namespace)) return [];
+  const owners = Domains.filter(
+    ({ Name, Namespace, App, Taken }) =>
+      added.includes(Name) &&
+      !Taken &&
+      Namespaces.includes(Namespace) &&
+      (Namespace !== app.namespace || App !== app.name),
+  );
+  const warnings: string[] = [];
+  for (const { Name, Namespace, App } of new Map(
+    owners.map((each) => [`${each.Namespace}/${each.App}`, each]),
+  ).values()) {
+    const job = await unlessRefused(client.get('/v1/job/{id}', { id: App, namespace: Namespace }));
+    const names = Object.keys(job === undefined ? {} : rightsOf(job).storedKeys);
+    const lacking = names.filter((name) => !Object.hasOwn(runtime.storedKeys, name)).join(', ');
+    const place = Namespace === app.namespace ? '' : ` in the namespace "${Namespace}"`;
+    if (lacking !== '')
+      warnings.push(
+        `the app takes over ${Name} from the app "${App}"${place}, but lacks its values ${lacking}; \`steppe app env set\` stores values`,
+      );
+  }
+  return warnings;
+}
+
+const unlessRefused = <T>(request: Promise<T>): Promise<T | undefined> =>
+  request.catch((error: unknown) => {
+    if (error instanceof UnexpectedResponse) return undefined;
+    throw error;
+  });
 
 /** Why domains of an app do not reach it. */
 export function ingressWarnings(

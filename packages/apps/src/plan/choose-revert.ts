@@ -1,7 +1,10 @@
-import type { Job } from '@steppe/api';
+import type { AppRelease, Job } from '@steppe/api';
 import { appError } from '../errors.js';
+import { withValues } from '../jobs/service-job.js';
 import { releaseAt, type DeployedApp } from '../record/app-state.js';
 import { isSameReleaseJob } from '../record/deployed-job.js';
+import { rightsOf } from '../record/job-rights.js';
+import { changedValues } from '../record/stored-values.js';
 
 interface Choice {
   readonly version: Job;
@@ -11,19 +14,20 @@ interface Choice {
 const LIST = '`steppe app releases` lists them';
 
 /** @param to - a version or a tag @throws APP_REFUSED */
-export function chooseRevert(app: DeployedApp, to: number | string | undefined): Choice {
+export function chooseRevert(app: DeployedApp, to: number | string | undefined, keepsValues: boolean): Choice {
   const { job, record, versions } = app;
   const [newest, previous] = record.Releases;
   // Repeating an interrupted command must not go further back.
-  if (to === undefined && newest?.Kind === 'revert' && !newest.Automatic && newest.Outcome !== 'failed') {
-    const remark = `The app has already been reverted from version ${previous?.Version} to version ${newest.Origin}. For another one, name it; ${LIST}.`;
+  if (to === undefined && isUsersRevert(newest)) {
+    const target = targetText(newest.Origin, hasKeptValues(app, newest));
+    const remark = `The app has already been reverted from version ${previous?.Version} to ${target}. For another one, name it; ${LIST}.`;
     return { version: job, remark };
   }
-  const wanted = to ?? lastGoodRelease(app);
+  const wanted = to ?? lastGoodRelease(app, keepsValues);
   if (wanted === undefined)
     throw appError(
       'APP_REFUSED',
-      `The app has no earlier stable version that nobody has taken back. To revert to another one, name it; ${LIST}.`,
+      `The app has no earlier stable version${keepsValues ? ' with other code' : ''} that nobody has taken back. To revert to another one, name it; ${LIST}.`,
     );
   const isNumber = /^\d+$/.test(`${wanted}`);
   const version = versions.find(({ Version, VersionTag }) =>
@@ -35,25 +39,66 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined):
       `The app keeps no version ${isNumber ? wanted : `with the tag "${wanted}"`}. Name one that is revertible; ${LIST}.`,
     );
   if (version.Version === job.Version) throw appError('APP_REFUSED', `Version ${job.Version} is the current version.`);
-  const origin = releaseAt(record, version.Version)?.Origin ?? version.Version;
-  const same = origin === version.Version ? '' : `, which has the code and values of version ${origin}`;
+  const release = releaseAt(record, version.Version);
+  const origin = release === undefined ? version.Version : firstWithSame(app, release);
+  const same = origin === version.Version || keepsValues ? '' : `, which has the code and values of version ${origin}`;
   return {
     version,
-    remark: `Reverting from version ${newest?.Version ?? job.Version} to version ${version.Version}${same}.`,
+    remark: `Reverting from version ${newest?.Version ?? job.Version} to ${targetText(version.Version, keepsValues)}${same}.`,
   };
 }
 
+const targetText = (version: number, keepsValues: boolean): string =>
+  `${keepsValues ? 'the code of ' : ''}version ${version}`;
+
+const isUsersRevert = (release: AppRelease | undefined): release is AppRelease & { Kind: 'revert' } =>
+  release?.Kind === 'revert' && !release.Automatic && release.Outcome !== 'failed';
+
+const jobAt = ({ versions }: DeployedApp, version: number): Job | undefined =>
+  versions.find(({ Version }) => Version === version);
+
+/** The version that first had the code and values of a release. Its origin is that of its code, so the values are compared. */
+function firstWithSame(app: DeployedApp, { Version, Origin }: AppRelease): number {
+  const own = jobAt(app, Version);
+  const hasSameValues = (other: Job | undefined): boolean =>
+    own === undefined ||
+    other === undefined ||
+    changedValues(rightsOf(own).storedKeys, rightsOf(other).storedKeys).length === 0;
+  const repeats = app.record.Releases.filter((each) => each.Origin === Origin).map((each) => each.Version);
+  return [...repeats, Origin].findLast((each) => hasSameValues(jobAt(app, each))) ?? Version;
+}
+
+const hasKeptValues = (app: DeployedApp, release: AppRelease): boolean =>
+  firstWithSame(app, release) !== release.Origin;
+
+const withoutValues = (job: Job): Job => ({ ...job, ...withValues(job, {}) }) as Job;
+
 /** The newest deployed release that differs from the current one, and from which no user has gone back since. */
-function lastGoodRelease({ job, record, versions }: DeployedApp): number | undefined {
+function lastGoodRelease(app: DeployedApp, keepsValues: boolean): number | undefined {
+  const { job, record, versions } = app;
   const releases = record.Releases;
-  const same = [job, ...versions.filter((each) => isSameReleaseJob(each, job))];
-  const unwanted = new Set(same.map(({ Version }) => releaseAt(record, Version)?.Origin));
-  for (const [at, { Origin, Outcome }] of releases.entries()) {
-    const next = releases[at - 1];
-    if (next?.Kind === 'revert' && !next.Automatic && next.Outcome !== 'failed' && next.Origin < Origin)
-      unwanted.add(Origin);
-    if (Outcome === 'deployed' && !unwanted.has(Origin))
-      return releases.find((each) => each.Origin === Origin && each.Revertible)?.Version;
+  const unwanted = new Set<number>();
+  const exclude = (model: Job, ignoresValues: boolean): void => {
+    const compared = (each: Job): Job => (ignoresValues ? withoutValues(each) : each);
+    for (const each of [model, ...versions]) {
+      const release = releaseAt(record, each.Version);
+      if (release !== undefined && isSameReleaseJob(compared(each), compared(model)))
+        unwanted.add(firstWithSame(app, release));
+    }
+  };
+  exclude(job, keepsValues);
+  for (const [at, release] of releases.entries()) {
+    const [next, first] = [releases[at - 1], firstWithSame(app, release)];
+    if (isUsersRevert(next) && next.Origin < first) {
+      unwanted.add(first);
+      // Whoever keeps the values, then or now, blames the code.
+      const left = jobAt(app, release.Version);
+      const target = jobAt(app, next.Version);
+      const hasLeftCode = left && target && !isSameReleaseJob(withoutValues(left), withoutValues(target));
+      if (hasLeftCode === true && (keepsValues || hasKeptValues(app, next))) exclude(left, true);
+    }
+    if (release.Outcome === 'deployed' && !unwanted.has(first))
+      return releases.find((each) => each.Revertible && firstWithSame(app, each) === first)?.Version;
   }
   return undefined;
 }

@@ -10,11 +10,12 @@ import { decodeSpec, encodeSpec } from '../earlier/stored-spec.js';
 import { cronJobsOf, NO_HELPER, oneOffJob } from '../jobs/batch-jobs.js';
 import { jobSource } from '../jobs/job-source.js';
 import type { ProjectBuild } from '../project/project-build.js';
-import { absentApp, type AppState } from '../record/app-state.js';
+import { absentApp, releaseAt, type AppState } from '../record/app-state.js';
 import { isSameReleaseJob } from '../record/deployed-job.js';
 import { specOf } from '../record/release-spec.js';
 import { settingsOf } from '../record/settings.js';
 import { currentKeys, requireValues } from '../record/stored-values.js';
+import { findObstacle, findUndone } from './lost-race.js';
 import { planAppChange } from './plan-change.js';
 import type { ChangeOf, FullPlan, ReleaseAction } from './plan.js';
 
@@ -113,7 +114,7 @@ function after(app: AppState, change: Step): AppState {
   const job = { ...jobOf(plan), Version, Stable: true };
   const release = action.type === 'release' && {
     Version,
-    Origin: action.revertOf ?? Version,
+    Origin: action.revertOf === undefined ? Version : releaseAt(app.record, action.revertOf)?.Origin,
     Kind: action.kind,
     Outcome: 'deployed',
     Revertible: true,
@@ -203,6 +204,57 @@ test('a revert returns to the code and values before the last release, with the 
       expect(valuesOf(reverted)).toEqual(valuesOf(good));
       expect(countsOf(reverted.job)).toMatchObject({ web: scale.counts.web });
       expect(after(reverted, { kind: 'revert' })).toBe(reverted);
+    }),
+    RUNS,
+  );
+});
+
+test('a revert that keeps the values returns to the last other code, only once, and is itself a release to return to', () => {
+  fc.assert(
+    fc.property(deployed, project, fc.array(withoutCode, { maxLength: 3 }), (good, next, steps) => {
+      const withCode = (app: AppState, code: string) =>
+        after(app, { kind: 'code', project: { ...next, code } as Project });
+      const bad = steps.reduce(after, withCode(good, 'c'));
+      const plan = planOf(bad, { kind: 'revert', keepValues: true });
+      const reverted = after(bad, { kind: 'revert', keepValues: true });
+      expect(plan.question).toBeUndefined();
+      expect(reverted.spec?.runtime.artifacts).toEqual(good.spec?.runtime.artifacts);
+      expect(valuesOf(reverted)).toEqual(valuesOf(bad));
+      expect(countsOf(reverted.job)['web']).toBe(countsOf(bad.job)['web']);
+      for (const keepValues of [true, false]) expect(after(reverted, { kind: 'revert', keepValues })).toBe(reverted);
+      const again = after(withCode(reverted, 'd'), { kind: 'revert' });
+      expect(isSameReleaseJob(again.job as Job, reverted.job as Job)).toBe(true);
+    }),
+    RUNS,
+  );
+});
+
+test('a revert asks if, and only if, it changes values', () => {
+  fc.assert(
+    fc.property(deployed, fc.nat(), (app, at) => {
+      fc.pre(app.versions.length > 1);
+      const change = { kind: 'revert', to: at % (app.versions.length - 1) } as const;
+      const plan = planOf(app, change);
+      expect(plan.question === undefined).toBe(isDeepStrictEqual(valuesOf(after(app, change)), valuesOf(app)));
+      expect(JSON.stringify(plan)).not.toContain(SECRET);
+    }),
+    RUNS,
+  );
+});
+
+test('a deployment may follow the values or counts that have overtaken it if, and only if, it keeps them', () => {
+  fc.assert(
+    fc.property(deployed, withoutCode, project, (before, winner, given) => {
+      const now = after(before, winner);
+      const loser = { kind: 'code', project: given } as const;
+      const [old, won, last] = [before, now, after(now, loser)].map(
+        (app): Record<string, unknown> => ({ ...valuesOf(app), web: countsOf(app.job)['web'] }),
+      );
+      const isUndone = Object.keys({ ...old, ...won }).some(
+        (key) => old?.[key] !== won?.[key] && last?.[key] !== won?.[key],
+      );
+      expect(findObstacle(before, now)).toBeUndefined();
+      expect(findUndone(before, planOf(now, loser)) !== undefined).toBe(isUndone);
     }),
     RUNS,
   );

@@ -3,10 +3,11 @@ import { APP_META } from '@steppe/domain/apps/internal';
 import { isObject } from '@steppe/values/internal';
 import { appError } from '../errors.js';
 import { withValues } from '../jobs/service-job.js';
+import { describeCommit } from '../project/commit.js';
 import { frameworkNamed } from '../project/frameworks.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import { isEmbedded, judgeValues } from '../project/value-warnings.js';
-import type { AppSpec } from '../record/app-spec.js';
+import type { AppSpec, Strings } from '../record/app-spec.js';
 import {
   requireDeployed,
   requireKnown,
@@ -18,7 +19,7 @@ import { isAppJob, runningProcesses } from '../record/deployed-job.js';
 import { requireDerivable, requireProcesses } from '../record/job-rights.js';
 import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
-import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
+import { assignItems, changedValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
@@ -57,7 +58,7 @@ export function planAppChange(app: AppState, change: Change): FullPlan {
     ],
     warnings: [
       ...warnings,
-      ...judgeVolumes(app, spec, { allowsNew: change.kind === 'code' && change.newVolumes === true }),
+      ...judgeVolumes(app, spec, { allowsNew: action.allowsNewVolumes === true }),
       ...(spec.runtime.stopTimeoutMs > Math.max(STOP_TIMEOUT_MS, app.spec?.runtime.stopTimeoutMs ?? 0)
         ? [LONG_STOP]
         : []),
@@ -71,11 +72,13 @@ export function planAppChange(app: AppState, change: Change): FullPlan {
 function draftOf(app: AppState, change: Change): Draft {
   switch (change.kind) {
     case 'code':
-      return draftCode(app, change.build);
+      return draftCode(app, change.build, change.newVolumes === true);
     case 'values':
       return draftValues(app, ...checkedValues(change));
     case 'revert':
-      return draftRevert(requireDeployed(app), change.to);
+      if (typeof (change.keepValues ?? false) !== 'boolean')
+        throw appError('APP_SETTING_INVALID', '"keepValues" must be true or false');
+      return draftRevert(requireDeployed(app), change.to, change.keepValues === true);
     case 'scale':
       if (!isObject(change.counts)) throw appError('APP_SETTING_INVALID', 'A scaling needs "counts", by process');
       return draftScale(requireDeployed(app), change.counts);
@@ -92,7 +95,7 @@ function draftOf(app: AppState, change: Change): Draft {
   }
 }
 
-function draftCode(app: AppState, build: ProjectBuild): Draft {
+function draftCode(app: AppState, build: ProjectBuild, allowsNewVolumes: boolean): Draft {
   // Its settings and its pages have what was read then.
   if (build.app !== app)
     throw appError('APP_SETTING_INVALID', 'A build must be planned with the app that it was built for');
@@ -102,19 +105,24 @@ function draftCode(app: AppState, build: ProjectBuild): Draft {
   // Only a recorded specification has all that the job consists of.
   const isRewritten = app.spec !== undefined && app.record.Releases[0]?.Spec === null;
   const compiled = new Set(build.compiling?.compilations.map(({ module }) => module.name));
+  const { replaces } = build;
   const removed = Object.keys(before).filter((name) => !Object.hasOwn(keys, name));
   return {
-    action: { type: 'release', kind: kindOf(app.spec, spec), spec, job, items, build },
+    action: { type: 'release', kind: kindOf(app.spec, spec), spec, job, items, build, allowsNewVolumes },
     changes: [
       ...(app.hasFailed && describeChanges(app.spec, spec).length === 0 ? [RECOVERS] : []),
       ...(isRewritten ? [REWRITTEN] : []),
       ...(compiled.size > 0 ? [`A node compiles ${[...compiled].join(', ')}`] : []),
       ...describeStep(app, spec, build, compiled.size > 0),
     ],
-    warnings:
-      removed.length === 0
+    warnings: [
+      ...(replaces === undefined || replaces.relation === 'unknown'
         ? []
-        : [`the service loses ${removed.join(', ')}, which ${TERMS[app.caller].givenValues} does not set`],
+        : [`this replaces ${describeCommit(replaces)}`]),
+      ...(removed.length === 0
+        ? []
+        : [`the service loses ${removed.join(', ')}, which ${TERMS[app.caller].givenValues} does not set`]),
+    ],
   };
 }
 
@@ -138,18 +146,13 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
   const before = currentKeys(app);
   const { keys: added, items } = assignItems(app, set);
   const keys = Object.fromEntries(Object.entries({ ...before, ...added }).filter(([name]) => !unset.includes(name)));
-  const changed = Object.keys({ ...before, ...keys }).filter((name) => before[name] !== keys[name]);
-  const embedded = changed.filter((name) => isEmbedded(name, frameworkNamed(spec?.framework)));
+  const changed = changedValues(before, keys);
   const warnings = [
     ...judgeValues(set),
     ...unset
       .filter((name) => !Object.hasOwn(before, name))
       .map((name) => `the app has no stored value ${name.split('=')[0]}`),
-    ...(embedded.length === 0
-      ? []
-      : [
-          `${spec?.framework} embeds ${embedded.join(', ')} in the build, so pages keep the old value until the next \`steppe deploy\``,
-        ]),
+    ...judgeEmbedded(spec, changed),
   ];
   if (job === undefined || spec === undefined) {
     if (set.size === 0) requireKnown(app);
@@ -161,18 +164,34 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
   if (changed.length === 0 && (job.Stable || job.Stop))
     return { action: { type: 'none' }, warnings, remark: 'The app has these values already.' };
   const copy = changed.length === 0 ? job : withValues(job, keys);
-  const next = { ...spec, runtime: { ...spec.runtime, storedKeys: keys } };
   return {
-    action: { type: 'release', kind: 'values', spec: next, job: copy, items },
+    action: { type: 'release', kind: 'values', spec: withKeys(spec, keys), job: copy, items },
     warnings: [...warnings, ...judgeCronSource(job, spec)],
   };
 }
 
-function draftRevert(app: DeployedApp, to: number | string | undefined): Draft {
-  const { version, remark } = chooseRevert(app, to);
+const withKeys = (spec: AppSpec, storedKeys: Strings): AppSpec => ({
+  ...spec,
+  runtime: { ...spec.runtime, storedKeys },
+});
+
+function judgeEmbedded(spec: AppSpec | undefined, changed: readonly string[]): readonly string[] {
+  const names = changed.filter((name) => isEmbedded(name, frameworkNamed(spec?.framework))).join(', ');
+  return names === ''
+    ? []
+    : [`${spec?.framework} embeds ${names} in the build, so pages keep the old value until the next \`steppe deploy\``];
+}
+
+function draftRevert(app: DeployedApp, to: number | string | undefined, keepsValues: boolean): Draft {
+  const { revertsWithCounts } = serversOf(app);
+  const terms = TERMS[app.caller];
+  // They take it for a deployment, so a repetition would return to the code that it has left.
+  if (keepsValues && to === undefined && !revertsWithCounts)
+    throw appError('APP_REFUSED', `Until all servers have Steppe 0.5.0, ${terms.keepValues} needs a version.`);
+  const { version, remark } = chooseRevert(app, to, keepsValues);
   // A named version is what `job history` shows, with its counts. Otherwise, going back must not undo a scaling.
   const counts =
-    to === undefined && serversOf(app).revertsWithCounts
+    keepsValues || (to === undefined && revertsWithCounts)
       ? app.spec.processes.map(({ name, count }) => [name, count] as const)
       : [];
   const job = { ...withCounts(version, new Map(counts)), Stop: app.record.KeepStopped };
@@ -182,10 +201,26 @@ function draftRevert(app: DeployedApp, to: number | string | undefined): Draft {
       `Version ${job.Version} is not from \`steppe deploy\`, so use \`steppe job revert\` for it.`,
     );
   const spec = specOf(app.record, job);
-  valuesAt(app, spec.runtime.storedKeys);
+  const [current, earlier] = [currentKeys(app), spec.runtime.storedKeys];
+  valuesAt(app, keepsValues ? current : earlier);
+  const changed = changedValues(current, earlier);
+  const revertOf = keepsValues && !revertsWithCounts ? {} : { revertOf: job.Version };
+  const action = { type: 'release', kind: 'revert', spec, job, items: {}, ...revertOf } as const;
+  const warnings = judgeCronSource(job, spec);
+  if (changed.length === 0) return { action, warnings, remark };
+  if (!keepsValues) {
+    const warning = `the revert undoes the changes to ${changed.join(', ')} since version ${job.Version}; ${terms.keepValues} returns only to the code`;
+    return { action, warnings: [...warnings, warning], remark, question: 'Revert these values too?' };
+  }
+  requireProcesses(job);
+  const lacking = changed.filter((name) => !Object.hasOwn(current, name)).join(', ');
   return {
-    action: { type: 'release', kind: 'revert', spec, job, items: {}, revertOf: job.Version },
-    warnings: judgeCronSource(job, spec),
+    action: { ...action, spec: withKeys(spec, current), job: withValues(job, current), keepsValues },
+    warnings: [
+      ...warnings,
+      ...(lacking === '' ? [] : [`version ${job.Version} had ${lacking}, which the app no longer has`]),
+      ...judgeEmbedded(spec, changed),
+    ],
     remark,
   };
 }

@@ -9,8 +9,11 @@ export type ChangeOf<Built> =
   /** `newVolumes` allows empty volumes in place of those that the app has lost. */
   | { readonly kind: 'code'; readonly build: Built; readonly newVolumes?: boolean | undefined }
   | { readonly kind: 'values'; readonly set?: Readonly<Record<string, string>>; readonly unset?: readonly string[] }
-  /** `to` is a version of the job, or its tag. The default is the last release that was deployed and not taken back. */
-  | { readonly kind: 'revert'; readonly to?: number | string | undefined }
+  /**
+   * `to` is a version of the job, or its tag. The default is the last release that was deployed and not taken back.
+   * With `keepValues`, the app keeps its values and counts, and the default is the last such release with other code.
+   */
+  | { readonly kind: 'revert'; readonly to?: number | string | undefined; readonly keepValues?: boolean | undefined }
   | { readonly kind: 'scale'; readonly counts: Readonly<Record<string, number>> }
   | { readonly kind: 'restart' | 'start' | 'stop' };
 
@@ -26,6 +29,8 @@ export interface FullPlan extends Plan {
   readonly action: Action;
   /** Tells the user what was chosen, or why there is nothing to do. */
   readonly remark?: string;
+  /** What a user in a terminal has to confirm. */
+  readonly question?: string;
 }
 
 export type Action =
@@ -44,5 +49,8 @@ export interface ReleaseAction {
   /** The values to store. */
   readonly items: Items;
   readonly build?: ProjectBuild;
+  readonly allowsNewVolumes?: boolean;
   readonly revertOf?: number;
+  /** Whether a revert has other values than its version. */
+  readonly keepsValues?: boolean;
 }

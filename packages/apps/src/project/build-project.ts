@@ -1,5 +1,6 @@
 import { variablePath } from '@steppe/domain/apps/internal';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { forgetDigests, messagesTo } from '#workstation';
 import { requireTarget } from '../choice/target-places.js';
 import { findRules, requireHistory, type AppRules } from '../earlier/app-rules.js';
@@ -9,16 +10,17 @@ import type { Report, Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
-import type { AppState } from '../record/app-state.js';
+import { changedError, type AppState } from '../record/app-state.js';
 import { settingsOf } from '../record/settings.js';
-import { checkValues, currentKeys, valuesAt } from '../record/stored-values.js';
+import { changedValues, checkValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';
 import { TERMS, type Terms } from '../terms.js';
 import { findUpload } from '../uploads/earlier-upload.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands, type AppCommands } from './app-commands.js';
+import { chooseBuildValues } from './build-values.js';
 import { runBuilds } from './build.js';
-import { readCommit } from './commit.js';
+import { compareCommits, currentCommit, describeCommit, readCommit } from './commit.js';
 import type { Start } from './entry-point.js';
 import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
@@ -40,8 +42,40 @@ interface Context extends Session {
   readonly warn: (text: string) => void;
 }
 
+/** What does not change when a build is adapted to a later state of its app. */
+interface Built {
+  readonly commit: string;
+  /** The values that its scripts have got; `undefined` if none has run. */
+  readonly passed: Values | undefined;
+  readonly sources: readonly string[];
+}
+
 /** Builds the project of an app, and hashes its files. It only reads from the region. */
-export async function buildProject(session: Session, app: AppState, request: BuildRequest): Promise<ProjectBuild> {
+export function buildProject(session: Session, app: AppState, request: BuildRequest): Promise<ProjectBuild> {
+  const warned = new Set<string>();
+  /** Of a repetition, only new warnings are of interest. */
+  const run = ({ report, ...rest }: Session, state: AppState, earlier?: Built): Promise<ProjectBuild> => {
+    const reportNew: Report = (event) => {
+      const isNews = event.type === 'warning' && !warned.has(event.message);
+      if (isNews) warned.add(event.message);
+      if (isNews || earlier === undefined) report(event);
+    };
+    return assemble({ ...rest, report: reportNew }, state, request, { earlier, run });
+  };
+  return run(session, app);
+}
+
+interface Repetition {
+  readonly earlier: Built | undefined;
+  readonly run: (session: Session, app: AppState, earlier: Built) => Promise<ProjectBuild>;
+}
+
+async function assemble(
+  session: Session,
+  app: AppState,
+  request: BuildRequest,
+  { earlier, run: repeat }: Repetition,
+): Promise<ProjectBuild> {
   const { project, settings: chosen, values, environment, isStaged = false } = request;
   const [rules, terms, warn] = [findRules(app, request), TERMS[app.caller], messagesTo(session.report, 'warning')];
   const context = { ...session, app, request, rules, terms, warn };
@@ -49,7 +83,11 @@ export async function buildProject(session: Session, app: AppState, request: Bui
   checkValues(values ?? new Map(), terms);
   const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
   const installation = readInstallation(project);
-  const commit = await readCommit(project.directory, environment);
+  const commit = earlier?.commit ?? (await readCommit(project.directory, environment));
+  const replaces = await compareCommits(project.directory, environment, commit, currentCommit(app.record));
+  // That is usual in CI, so it is no warning.
+  if (replaces?.relation === 'unknown')
+    session.report({ type: 'notice', message: `The app has ${describeCommit(replaces)}` });
   if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, session.report);
   const targets = await readTargets(context);
   if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
@@ -72,7 +110,7 @@ export async function buildProject(session: Session, app: AppState, request: Bui
   // A job file of the user's would lack the files of a Node.js that it has not asked for.
   const mayFollow = (rules.before === undefined || rules.followsEngines) && !isStaged;
   const node = await chooseNode(session, { ...place, trusts, project, setting: nodeSetting, mayFollow }, addCaveat);
-  await runScripts(context, installation, commands);
+  const passed = await runScripts(context, installation, commands, earlier);
 
   const hasNodeOptions = values?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
   const replaced = Object.keys(volumes.links);
@@ -102,9 +140,13 @@ export async function buildProject(session: Session, app: AppState, request: Bui
     warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
   const followsLinks = judgeOutsideLinks(subject, warn);
 
+  const files = isStaged ? stageFiles(subject, rules) : await hashFiles(subject, request);
+  if (earlier !== undefined && !isDeepStrictEqual(files.sources, earlier.sources))
+    throw changedError(app, 'another change came first, and the files to deploy are no longer those of the build');
+
   let build: ProjectBuild = {
     ...subject,
-    ...(isStaged ? stageFiles(subject, rules) : await hashFiles(subject, request)),
+    ...files,
     scope: request.scope,
     target: request.claimedTarget ?? (request.keepsTarget === true ? app.spec?.target : undefined),
     isolation: targets.isolation,
@@ -119,9 +161,11 @@ export async function buildProject(session: Session, app: AppState, request: Bui
     entry,
     followsLinks,
     commit,
+    replaces,
     isStaged,
     values: values && (() => values),
     forgetDigests: () => forgetDigests(environment),
+    adaptTo: (later, state) => repeat(later, state, { commit, passed, sources: files.sources }),
   };
   for (const compilation of fitted.compiling?.compilations ?? []) {
     const source = await findUpload(session, app, compilation.name, trusts);
@@ -142,7 +186,13 @@ function requireReplaceable({ app, request, rules, terms, warn }: Context): void
     );
 }
 
-async function runScripts(context: Context, installation: Installation, commands: AppCommands): Promise<void> {
+/** @returns the values that they have got @throws APP_CHANGED if they have run already, with other values */
+async function runScripts(
+  context: Context,
+  installation: Installation,
+  commands: AppCommands,
+  earlier: Built | undefined,
+): Promise<Values | undefined> {
   const { app, request, rules, terms, warn } = context;
   const { project, settings, values: given, environment } = request;
   const values = given ?? valuesAt(app, currentKeys(app));
@@ -152,8 +202,14 @@ async function runScripts(context: Context, installation: Installation, commands
   commands.warnings.forEach(warn);
   judgeValues(given ?? new Map()).forEach(warn);
   if (values !== undefined) judgeEnvFiles(project.directory, values, commands.framework, terms).forEach(warn);
-  if (request.skipsBuild !== true)
-    await runBuilds(installation, { ...context, values: values ?? new Map(), allowed, commands, environment });
+  const options = { ...context, values: values ?? new Map<string, string>(), allowed, commands, environment };
+  if (earlier === undefined) return request.skipsBuild === true ? undefined : runBuilds(installation, options);
+  if (earlier.passed === undefined) return undefined;
+  const passed = chooseBuildValues(options.values, { allowed, framework: commands.framework }, options);
+  const changed = changedValues(Object.fromEntries(earlier.passed), Object.fromEntries(passed));
+  if (changed.length > 0)
+    throw changedError(app, `the build lacks the change to ${changed.join(', ')}, so deploy again`);
+  return passed;
 }
 
 /** @returns whether the site follows any */

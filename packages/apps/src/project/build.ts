@@ -21,11 +21,11 @@ interface BuildOptions extends Session {
   readonly environment: Environment;
 }
 
-/** Builds the workspace dependencies of a project, and then the project. */
+/** Builds the workspace dependencies of a project, and then the project. @returns the values that a script has got, if any has run */
 export async function runBuilds(
   { project, local }: Installation,
   { values, allowed, commands, environment, ...session }: BuildOptions,
-): Promise<void> {
+): Promise<ReadonlyMap<string, string> | undefined> {
   const { build, buildSteps: steps, buildWarnings, framework } = commands;
   buildWarnings.forEach(messagesTo(session.report, 'warning'));
   const builds = local.flatMap((each) => {
@@ -33,7 +33,7 @@ export async function runBuilds(
     const command = each === project ? build : ofDependency;
     return command === undefined || command === false ? [] : [{ command, cwd: each.directory }];
   });
-  if (builds.length + steps.length === 0) return;
+  if (builds.length + steps.length === 0) return undefined;
   const passed = chooseBuildValues(values, { allowed, framework }, { ...session, environment });
   // pnpm would otherwise install first if it finds node_modules outdated.
   const env = { ...environment, ...Object.fromEntries(passed), pnpm_config_verify_deps_before_run: 'false' };
@@ -63,6 +63,7 @@ export async function runBuilds(
     say(`Running \`${text}\` of the start script here, because it writes files`);
     await runLine(text, join(project.directory, directory));
   }
+  return passed;
 }
 
 async function runBuild(

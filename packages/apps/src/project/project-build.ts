@@ -2,6 +2,7 @@ import type { Environment } from '@steppe/runtime/internal';
 import type { Package, Upload } from '#workstation';
 import type { AppChoice } from '../choice/app-choice.js';
 import type { AppRules } from '../earlier/app-rules.js';
+import type { Session } from '../events.js';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import type { Compiling, Placement } from '../native/fit-release.js';
 import type { OwnNode } from '../native/own-node.js';
@@ -11,6 +12,7 @@ import type { Settings } from '../record/settings.js';
 import type { Values } from '../record/stored-values.js';
 import type { VolumePlan } from '../volumes/volume-names.js';
 import type { AppCommands } from './app-commands.js';
+import type { OtherCommit } from './commit.js';
 import type { Framework } from './frameworks.js';
 import type { PackagedApp } from './package-app.js';
 
@@ -77,8 +79,12 @@ export interface ProjectBuild
   /** Whether its site follows links out of its directory. */
   readonly followsLinks: boolean;
   readonly commit: string;
+  /** The commit of the app, unless this one includes it. */
+  readonly replaces: OtherCommit | undefined;
   readonly isStaged: boolean;
   /** A function, so that no log of a build shows them. */
   readonly values: (() => Values) | undefined;
   forgetDigests(): Promise<void>;
+  /** The same files for a later state of the app. It runs no script. @throws APP_CHANGED if that needs another build */
+  adaptTo(session: Session, app: AppState): Promise<ProjectBuild>;
 }

@@ -1,7 +1,7 @@
 import type { App, AppRelease, HostVolumeStub, Job } from '@steppe/api';
 import type { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
-import type { Caller } from '../terms.js';
+import { TERMS, type Caller } from '../terms.js';
 import type { AppSpec } from './app-spec.js';
 
 /** What the region has of an app. Plans need nothing else. */
@@ -84,6 +84,10 @@ export function requireDeployed(app: AppState): DeployedApp {
 
 export const noSuchApp = ({ name, namespace }: AppState): Error =>
   appError('APP_NOT_FOUND', `The namespace "${namespace}" has no app "${name}".`);
+
+/** @param change - what has happened to it */
+export const changedError = ({ caller }: AppState, change: string): Error =>
+  appError('APP_CHANGED', `The app has changed ${TERMS[caller].since}: ${change}. Nothing was rolled out.`);
 
 /** For an app that need not have a job, but values or a failed first deployment. @throws APP_NOT_FOUND */
 export function requireKnown(app: AppState): void {

@@ -27,6 +27,10 @@ export function currentKeys({ name, job, spec, record }: AppState): Strings {
   return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
 }
 
+/** The names of the values that are added, changed or removed. */
+export const changedValues = (before: Strings, after: Strings): readonly string[] =>
+  Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
+
 /** @throws APP_SETTING_INVALID */
 export function checkValues(values: Values, terms: Terms): void {
   for (const [name, value] of values) {
@@ -41,13 +45,14 @@ export function checkValues(values: Values, terms: Terms): void {
 }
 
 /** Gives each changed value a new item. @throws APP_SETTING_INVALID */
-export function assignItems(
-  { items: stored = {}, readAtMs, caller }: Pick<AppState, 'items' | 'readAtMs' | 'caller'>,
-  values: Values,
-): { readonly keys: Strings; readonly items: Items } {
+export function assignItems(app: AppState, values: Values): { readonly keys: Strings; readonly items: Items } {
+  const { items: stored = {}, readAtMs, caller } = app;
+  // Two commands can have stored one value at once. The key that the app has comes last, so that it stays.
+  const current = new Set(Object.values(currentKeys(app)));
   const known = new Map(
     Object.entries(stored)
       .toReversed()
+      .toSorted(([a], [b]) => Number(current.has(a)) - Number(current.has(b)))
       .map(([key, value]) => [`${ITEM_KEY.exec(key)?.[1]}=${value.reveal()}`, key]),
   );
   checkValues(values, TERMS[caller]);

@@ -10,7 +10,7 @@ import type { AppState } from '../record/app-state.js';
 export interface AppServers {
   /** Whether they know which pre-deploy steps have succeeded. */
   readonly knowsSteps: boolean;
-  /** Whether a revert can have other counts than its version. */
+  /** Whether a revert can have other counts and values than its version. */
   readonly revertsWithCounts: boolean;
   /** Whether they keep a volume from getting a twin under another name. */
   readonly guardsVolumes: boolean;

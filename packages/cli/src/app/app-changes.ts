@@ -6,10 +6,14 @@ import { findApp } from './find-app.js';
 import { CHANGE_FLAGS, changeApp, runPlan } from './run-plan.js';
 
 export const appRevert = defineCommand({
-  flags: CHANGE_FLAGS,
+  flags: {
+    ...CHANGE_FLAGS,
+    'keep-values': { kind: 'bool', usage: 'return only to the code, and keep the present values and counts' },
+  },
   takes: '[<version or tag>]',
-  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. It runs no pre-deploy step, and undoes no migration.',
-  run: ({ flags, args: [to], io }) => changeApp({ kind: 'revert', to }, { flags, io }),
+  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. In a terminal, it asks before it changes values. It runs no pre-deploy step, and undoes no migration.',
+  run: ({ flags, args: [to], io }) =>
+    changeApp({ kind: 'revert', to, keepValues: flags['keep-values'] }, { flags, io }),
 });
 
 export const appScale = defineCommand({
@@ -35,7 +39,7 @@ export const appScale = defineCommand({
   },
 });
 
-const commandOf = (kind: 'restart' | 'start' | 'stop', help: string): typeof appRevert =>
+const commandOf = (kind: 'restart' | 'start' | 'stop', help: string): typeof appScale =>
   defineCommand({ flags: CHANGE_FLAGS, takes: '', help, run: ({ flags, io }) => changeApp({ kind }, { flags, io }) });
 
 export const appRestart = commandOf(

@@ -1,11 +1,12 @@
 import type { ApiClient } from '@steppe/api';
-import { applyPlan, type AppEvent, type Outcome } from '@steppe/apps';
+import { applyPlan, type AppEvent, type Outcome, type Plan } from '@steppe/apps';
 import { checkPlan, planAppChange, type ChangeOf, type FullPlan } from '@steppe/apps/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { buildFailureReport, explainFailure } from '../deploy/failure-report.js';
 import { reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { confirm } from '../shared/confirm.js';
 import { eventPrinter, warnTo } from './event-printer.js';
 import { COMMON_FLAGS, openApp } from './find-app.js';
 
@@ -29,20 +30,25 @@ export async function changeApp(change: ChangeOf<never>, { flags, io }: Context)
 
 /** Prints a plan, applies it, and prints the outcome. @returns the exit code */
 export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: Context): Promise<number> {
-  const { app, action, changes, warnings, remark } = plan;
+  const { app, action, remark, question } = plan;
   const { detach = false, verbose = false } = flags;
   if (remark !== undefined && action.type === 'release') io.writeOut(`${remark}\n`);
-  if (changes.length > 0)
-    io.writeOut(`Changes to ${app.name}:\n${changes.map((line) => `  ${oneLine(line)}\n`).join('')}`);
-  else if (flags['dry-run'] === true || remark === undefined)
-    io.writeOut(`No changes to the code, values or settings of ${app.name}.\n`);
-  warnings.forEach(warnTo(io));
+  const printPlan = ({ changes, warnings }: Plan): void => {
+    if (changes.length > 0)
+      io.writeOut(`Changes to ${app.name}:\n${changes.map((line) => `  ${oneLine(line)}\n`).join('')}`);
+    else if (flags['dry-run'] === true || remark === undefined)
+      io.writeOut(`No changes to the code, values or settings of ${app.name}.\n`);
+    warnings.forEach(warnTo(io));
+  };
+  printPlan(plan);
   const print = eventPrinter(io, verbose);
   if (flags['dry-run'] === true) {
     await checkPlan({ client, report: print }, plan);
     io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
     return 0;
   }
+  if (question !== undefined && io.isTerminal && io.isInputTerminal === true && !(await confirm(io, question)))
+    return 1;
   const interrupt = new AbortController();
   let stopListening: (() => void) | undefined;
   let isSubmitted = false;
@@ -66,9 +72,16 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
     } else if (action.type === 'start' || !app.record.Stopped)
       io.writeOut('==> Waiting for the servers, which go on after Ctrl-C\n');
   };
+  const onReplan = (next: Plan): void => {
+    // No pre-deploy step of this command runs any more.
+    stopListening?.();
+    stopListening = undefined;
+    io.writeOut('==> Another change came first, so the same build has a new plan\n');
+    printPlan(next);
+  };
   const { GITHUB_ACTOR, GITLAB_USER_LOGIN, SUDO_USER, USER, USERNAME } = io.environment;
   const author = GITHUB_ACTOR || GITLAB_USER_LOGIN || SUDO_USER || USER || USERNAME;
-  const outcome = await applyPlan(client, plan, { onEvent: report, detach, author, signal: interrupt.signal })
+  const outcome = await applyPlan(client, plan, { onEvent: report, onReplan, detach, author, signal: interrupt.signal })
     .catch((error: unknown): Outcome => {
       if (!interrupt.signal.aborted) throw error;
       if (!isSubmitted)

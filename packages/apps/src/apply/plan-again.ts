@@ -1,0 +1,24 @@
+import type { Session } from '../events.js';
+import { findObstacle, findUndone } from '../plan/lost-race.js';
+import { planAppChange } from '../plan/plan-change.js';
+import type { FullPlan } from '../plan/plan.js';
+import { changedError } from '../record/app-state.js';
+import { readAppState } from '../record/read-app.js';
+
+/**
+ * Plans a deployment for the app as it is now, after another change has come first.
+ * @returns `undefined` for other changes, and on servers that record neither commits nor edits
+ * @throws APP_CHANGED if it would undo that change
+ */
+export async function planAgain(session: Session, plan: FullPlan): Promise<FullPlan | undefined> {
+  const { app: before, action } = plan;
+  if (action.type !== 'release' || action.build === undefined || before.servers !== 'present') return undefined;
+  const now = await readAppState(session.client, before);
+  const obstacle = findObstacle(before, now);
+  if (obstacle !== undefined) throw changedError(now, obstacle);
+  const build = await action.build.adaptTo(session, now);
+  const next = planAppChange(now, { kind: 'code', build, newVolumes: action.allowsNewVolumes });
+  const undone = findUndone(before, next);
+  if (undone !== undefined) throw changedError(now, undone);
+  return next;
+}

@@ -1,0 +1,44 @@
+// Whether a deployment may follow the changes that have overtaken it. Its author has not seen them, so it must undo none.
+import { currentCommit, describeCommit } from '../project/commit.js';
+import type { AppState } from '../record/app-state.js';
+import { specOf } from '../record/release-spec.js';
+import { changedValues, currentKeys } from '../record/stored-values.js';
+import type { FullPlan } from './plan.js';
+
+/** @returns what has happened to the app, if no deployment may follow it unseen */
+export function findObstacle(before: AppState, now: AppState): string | undefined {
+  if (before.job !== undefined && before.job.CreateIndex !== now.job?.CreateIndex) return 'somebody has destroyed it';
+  const releases = releasesSince(before, now);
+  if (releases.some(({ Kind, Automatic }) => Kind === 'revert' && !Automatic)) return 'somebody has reverted it';
+  if (releases.some(({ Spec }) => Spec === null) || (now.job !== undefined && now.spec === undefined))
+    return 'somebody has edited its job';
+  if (now.job?.Stop === true && !now.record.KeepStopped && before.job?.Stop !== true)
+    return 'somebody has stopped its job';
+  return undefined;
+}
+
+/** @param before - the state of the earlier plan @returns the change since then that the new plan would undo */
+export function findUndone(before: AppState, { app: now, action }: FullPlan): string | undefined {
+  if (action.type !== 'release') return undefined;
+  const { build, spec } = action;
+  if (build?.replaces !== undefined && currentCommit(now.record) !== currentCommit(before.record))
+    return `it now has ${describeCommit(build.replaces)}`;
+
+  const replaced = changedValues(currentKeys(now), spec.runtime.storedKeys);
+  const values = changedValues(currentKeys(before), currentKeys(now)).filter((name) => replaced.includes(name));
+  if (values.length > 0) return `somebody has changed ${values.join(', ')}, which this deployment would undo`;
+
+  // The counts of another deployment are settings, which a later one may change.
+  const deployment = releasesSince(before, now).find(({ Kind }) => Kind === 'code');
+  const deployed = now.versions.find(({ Version }) => Version === deployment?.Version);
+  const unscaled = deployed === undefined ? before.spec : specOf(now.record, deployed);
+  const scaled = now.spec?.processes.find((process) =>
+    [unscaled, spec].every((each) =>
+      each?.processes.some(({ name, count }) => name === process.name && count !== process.count),
+    ),
+  );
+  return scaled && `somebody has scaled ${scaled.name} to ${scaled.count}, which this deployment would undo`;
+}
+
+const releasesSince = ({ job }: AppState, { record }: AppState): AppState['record']['Releases'] =>
+  record.Releases.filter(({ Version }) => Version > (job?.Version ?? -1));
