@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers';
 import type { TaskUsage } from './task-driver.js';
 
 /** Milliseconds per clock tick in `/proc`, the same on every Linux. */
-const TICK_MS = 10;
+export const TICK_MS = 10;
 const KIB = 1_024;
 
 /**

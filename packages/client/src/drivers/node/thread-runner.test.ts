@@ -24,7 +24,11 @@ test('a task that is killed before its thread runs has started and ended', async
       logs: { maxFiles: 1, maxFileSizeMb: 1, disabled: true },
     },
     { module, args: [], heartbeatMs: 300 },
-    { clock, program: fileURLToPath(new URL('../../../dist/drivers/node/thread-task.js', import.meta.url)) },
+    {
+      clock,
+      observe: () => undefined,
+      program: fileURLToPath(new URL('../../../dist/drivers/node/thread-task.js', import.meta.url)),
+    },
   );
   await clock.advance(1_000);
   const task = await starting;

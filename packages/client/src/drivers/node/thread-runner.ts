@@ -1,6 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { Worker } from 'node:worker_threads';
 import { clientError } from '../../errors.js';
+import { demandOfThread } from '../supervisor/cpu-demand.js';
 import { overdueReason, Watchdog } from '../supervisor/watchdog.js';
 import { RotatingFile } from '../supervisor/rotating-file.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
@@ -10,6 +11,8 @@ export interface ThreadDeps {
   readonly clock: Clock;
   /** Path of the thread's preload. */
   readonly program: string;
+  /** Default: asks the system. */
+  readonly observe?: typeof demandOfThread;
 }
 
 const MIB = 1_024 * 1_024;
@@ -53,7 +56,12 @@ class ThreadTask implements RunningTask {
   #exitCode: number | undefined;
   #isOver = false;
 
-  constructor(worker: Worker, start: TaskStart, { heartbeatMs }: ModuleTask, { clock }: ThreadDeps) {
+  constructor(
+    worker: Worker,
+    start: TaskStart,
+    { heartbeatMs }: ModuleTask,
+    { clock, observe = demandOfThread }: ThreadDeps,
+  ) {
     this.#worker = worker;
     this.#clock = clock;
     if (!start.logs.disabled) for (const name of ['stdout', 'stderr'] as const) this.#keep(start, name);
@@ -63,11 +71,20 @@ class ThreadTask implements RunningTask {
       this.#reason ||= error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'out of memory' : '';
       stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`));
     });
-    const watchdog = new Watchdog(heartbeatMs, clock, () => {
-      this.#reason = overdueReason(heartbeatMs);
-      void worker.terminate();
+    let threadId: number | undefined;
+    const watchdog = new Watchdog(heartbeatMs, {
+      clock,
+      observe: () => observe(threadId),
+      onOverdue: () => {
+        this.#reason = overdueReason(heartbeatMs);
+        void worker.terminate();
+      },
     });
-    worker.on('message', () => watchdog.beat());
+    worker.on('message', (message: { readonly kernelThreadId?: unknown } | null | undefined) => {
+      // The program can send messages too.
+      if (typeof message?.kernelThreadId === 'number') threadId ??= message.kernelThreadId;
+      watchdog.beat();
+    });
     this.exit = new Promise((resolve) => {
       worker.once('exit', (code) => {
         watchdog.stop();

@@ -5,6 +5,7 @@ import { constants } from 'node:os';
 import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
 import { endCgroup } from '../../cgroups/task-cgroup.js';
 import type { TaskExit } from '../task-driver.js';
+import { demandOfProcesses } from './cpu-demand.js';
 import { LONG_BEAT, overdueReason, Watchdog } from './watchdog.js';
 import { RotatingFile } from './rotating-file.js';
 import type { RunRecord } from './supervised-command.js';
@@ -30,9 +31,13 @@ export async function watchRun(
 ): Promise<TaskExit> {
   const { pid, heartbeatMs } = record;
   let reason = '';
-  const watchdog = new Watchdog(heartbeatMs, clock, () => {
-    reason = overdueReason(heartbeatMs);
-    killGroup(pid, 'SIGKILL');
+  const watchdog = new Watchdog(heartbeatMs, {
+    clock,
+    observe: () => demandOfProcesses(pid),
+    onOverdue: () => {
+      reason = overdueReason(heartbeatMs);
+      killGroup(pid, 'SIGKILL');
+    },
   });
   const beat = (marks: Buffer): void => watchdog.beat(marks.includes(LONG_BEAT, -1));
   const streams = [

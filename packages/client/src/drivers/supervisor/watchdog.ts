@@ -1,4 +1,5 @@
 import type { Clock, Timer } from '@steppe/runtime';
+import type { CpuDemand } from './cpu-demand.js';
 
 /** Time to read heartbeats that arrived while this process was blocked. */
 const GRACE_MS = 50;
@@ -10,40 +11,74 @@ const LONG_BEAT_MS = 30_000;
 export const overdueReason = (heartbeatMs: number): string =>
   `no heartbeat for ${heartbeatMs} ms: raise config.heartbeat if the program may block its event loop for longer`;
 
-/** Calls back when a heartbeat is overdue. */
+/** Tasks beat four times within their limit, so one that is silent for this part of it is late. */
+const LATE_PART = 0.3;
+const LOOKS_PER_LIMIT = 10;
+const MAX_LOOK_INTERVAL_MS = 1_000;
+
+export interface WatchdogDeps {
+  readonly clock: Clock;
+  /** Only called while a heartbeat is late. Returns `undefined` if the system does not tell. */
+  readonly observe: () => CpuDemand | undefined;
+  readonly onOverdue: () => void;
+}
+
+/** The time since the last heartbeat, as of the latest look at the task. */
+interface Silence {
+  /** The part in which the task has run or was blocked. */
+  readonly countedMs: number;
+  readonly demand: CpuDemand | undefined;
+}
+
+/**
+ * Calls back when a task has run or was blocked for too long without a heartbeat. Time in which it waits for a CPU does
+ * not count. Nor does a delay of the watchdog's own timers, because whatever has held them up may have held up the task.
+ */
 export class Watchdog {
   readonly #ms: number;
-  readonly #clock: Clock;
-  readonly #stopped: () => void;
+  readonly #deps: WatchdogDeps;
   #lastMs: number;
+  #limitMs: number;
+  #silence: Silence | undefined;
   #timer: Timer | undefined;
 
   /** @param ms - maximum time between heartbeats; 0 disables the watchdog */
-  constructor(ms: number, clock: Clock, stopped: () => void) {
+  constructor(ms: number, deps: WatchdogDeps) {
     this.#ms = ms;
-    this.#clock = clock;
-    this.#stopped = stopped;
-    this.#lastMs = clock.monotonic();
-    if (ms > 0) this.#wait(ms);
+    this.#deps = deps;
+    this.#lastMs = deps.clock.monotonic();
+    this.#limitMs = ms;
+    if (ms > 0) this.#wait(ms * LATE_PART);
   }
 
   /** @param isLong - whether the next heartbeat gets extra time */
   beat(isLong = false): void {
-    this.#lastMs = this.#clock.monotonic() + (isLong ? LONG_BEAT_MS : 0);
+    this.#lastMs = this.#deps.clock.monotonic();
+    this.#limitMs = this.#ms + (isLong ? LONG_BEAT_MS : 0);
+    this.#silence = undefined;
   }
 
   stop(): void {
     this.#timer?.cancel();
   }
 
-  /** @param isLate - whether this is the final wait before calling back */
-  #wait(ms: number, isLate = false): void {
-    const since = this.#lastMs;
-    this.#timer = this.#clock.setTimer(ms, () => {
-      const leftMs = this.#lastMs + this.#ms - this.#clock.monotonic();
-      if (leftMs > 0) this.#wait(Math.min(leftMs, this.#ms));
-      else if (isLate && since === this.#lastMs) this.#stopped();
-      else this.#wait(GRACE_MS, true);
-    });
+  #wait(ms: number): void {
+    this.#timer = this.#deps.clock.setTimer(ms, () => this.#look(ms));
+  }
+
+  #look(waitedMs: number): void {
+    const { clock, observe, onOverdue } = this.#deps;
+    const silentMs = clock.monotonic() - this.#lastMs;
+    const lateMs = this.#ms * LATE_PART;
+    if (silentMs < lateMs) return this.#wait(Math.ceil(lateMs - silentMs));
+    const before = this.#silence;
+    if (before !== undefined && before.countedMs >= this.#limitMs) return onOverdue();
+    const demand = observe();
+    const usedMs = demand && before?.demand ? demand.usedMs - before.demand.usedMs : 0;
+    const addedMs = Math.max(usedMs, demand?.wantsCpu === true ? 0 : waitedMs);
+    // Several threads use more CPU time than passes.
+    const countedMs = before === undefined ? lateMs : Math.min(before.countedMs + addedMs, silentMs);
+    this.#silence = { countedMs, demand };
+    this.#wait(countedMs >= this.#limitMs ? GRACE_MS : Math.min(this.#ms / LOOKS_PER_LIMIT, MAX_LOOK_INTERVAL_MS));
   }
 }
