@@ -28,6 +28,7 @@ export const AGENT_ERRORS = {
   ALLOC_LOG_TYPE_INVALID: { status: 400, text: 'must provide log type (stdout/stderr)' },
   ALLOC_ORIGIN_INVALID: { status: 400, text: 'origin must be start or end' },
   ALLOC_ORIGIN_CONFLICT: { status: 400, text: 'file cannot be combined with origin=end' },
+  ALLOC_TIMESTAMPS_CONFLICT: { status: 400, text: 'timestamps cannot be combined with plain' },
   ALLOC_PATH_MISSING: { status: 400, text: 'must provide a file name' },
   ALLOC_FILE_MISSING: { status: 400, text: (reason: string) => reason },
   ALLOC_FILE_IS_FOLDER: { status: 400, text: (path: string) => `file ${JSON.stringify(path)} is a directory` },

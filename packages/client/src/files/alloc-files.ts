@@ -3,10 +3,10 @@ import { requireMountsBelow } from '@steppe/runtime/internal';
 import { isSteppeError } from '@steppe/values';
 import type { Stats } from 'node:fs';
 import type { FileHandle } from 'node:fs/promises';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { Directory, hasCode, systemError, using, type Entry } from '../alloc-fs/directory.js';
 import { listNames, Slices } from '../alloc-fs/listing.js';
-import { OWN_FOLDER, PRIVATE_DIR, SHARED_DIR } from '../alloc-fs/records.js';
+import { OWN_FOLDER, PRIVATE_DIR, recordsDirectory, SHARED_DIR } from '../alloc-fs/records.js';
 import { openRegular } from '../alloc-fs/regular-file.js';
 import { namesBelow, resolvePath, type ResolvedPath } from '../alloc-fs/resolve-path.js';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
@@ -16,6 +16,7 @@ import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
 import { eventFrame, readFileFrames, type FileFrame } from './file-frames.js';
 import { findLogNumbers } from './log-numbers.js';
 import { LogReader, type LogQuery } from './log-reader.js';
+import { splitByTime, timesPath } from './log-times.js';
 
 /** A file or directory of an allocation. */
 export interface AllocFile {
@@ -185,7 +186,13 @@ export class AllocFiles {
       },
       { clock: this.#clock, directory: LOGS_PATH },
     );
-    return reader.frames(query, { signal });
+    const frames = reader.frames(query, { signal });
+    return query.timestamps === true ? this.#withTimes(frames, task) : frames;
+  }
+
+  async *#withTimes(frames: AsyncIterable<FileFrame>, task: string): AsyncGenerator<FileFrame> {
+    const records = recordsDirectory(join(this.#root, task));
+    for await (const frame of frames) yield* splitByTime(frame, timesPath(records, basename(frame.file)));
   }
 
   /**

@@ -10,6 +10,8 @@ export interface FileFrame {
   readonly data: Buffer;
   /** Event on the file, in Nomad's wording; empty for data. */
   readonly fileEvent: '' | 'file deleted' | 'file truncated';
+  /** The second in which the data was written, Unix milliseconds. Only in logs, on request, and where it is known. */
+  readonly timeMs?: number;
 }
 
 /** Behaviour at the end of a file: wait for more, read once more and stop, or stop. */

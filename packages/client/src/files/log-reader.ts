@@ -21,6 +21,8 @@ export interface LogQuery {
   readonly from?: FilePosition;
   /** Whether to wait for more at the end; default false. */
   readonly follow?: boolean;
+  /** Whether frames have `timeMs`, and end where that changes; default false. */
+  readonly timestamps?: boolean;
 }
 
 /** Access to the log directory. */

@@ -53,14 +53,16 @@ export class FrameReader {
     } catch {
       throw this.#invalid(text);
     }
-    const { Data = '', File, FileEvent = '', Offset = 0 } = value as Readonly<Record<string, unknown>>;
+    const { Data = '', File, FileEvent = '', Offset = 0, Time } = value as Readonly<Record<string, unknown>>;
     if (typeof Data !== 'string' || typeof FileEvent !== 'string' || typeof Offset !== 'number')
       throw this.#invalid(text);
+    const timeMs = typeof Time === 'string' ? Date.parse(Time) : Number.NaN;
     return {
       data: Buffer.from(Data, 'base64'),
       fileEvent: FileEvent,
       offset: Offset,
       ...(typeof File === 'string' && { file: File }),
+      ...(!Number.isNaN(timeMs) && { timeMs }),
     };
   }
 

@@ -7,6 +7,8 @@ export interface StreamFrame {
   readonly offset: number;
   /** Only in frames that were read from the files of an allocation: the file in which `data` is at `offset`. */
   readonly file?: string;
+  /** Only in frames of a task's log that were requested with times: when `data` was written, Unix milliseconds. */
+  readonly timeMs?: number;
 }
 
 /** An empty object, sent every second. */

@@ -73,6 +73,10 @@ export class ClientFilesRoutes implements HttpRouteContribution {
               ...COUNT,
               description: 'Resumes at `offset` in the log file with this number, or with the next file if it is gone.',
             },
+            timestamps: {
+              ...FLAG,
+              description: 'Whether each frame has the `Time` at which its data was written, where that is known.',
+            },
             ...PLAIN,
             ...RANGE,
           },
@@ -247,7 +251,9 @@ function logParameters(query: Query) {
   const range = rangeParameters(query);
   const from = query.get('file') === '' ? undefined : { number: countParameter(query, 'file'), size: range.offset };
   if (from !== undefined && range.origin === 'end') throw agentError('ALLOC_ORIGIN_CONFLICT');
-  return { task, type, follow, plain, ...range, ...(from && { from }) } as const;
+  const timestamps = flagParameter(query, 'timestamps');
+  if (timestamps && plain) throw agentError('ALLOC_TIMESTAMPS_CONFLICT');
+  return { task, type, follow, plain, timestamps, ...range, ...(from && { from }) } as const;
 }
 
 function rangeParameters(query: Query) {

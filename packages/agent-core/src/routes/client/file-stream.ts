@@ -48,9 +48,10 @@ async function* extractData(frames: AsyncIterable<FileFrame>): AsyncGenerator<Ui
 }
 
 async function* encodeFrames(frames: AsyncIterable<FileFrame>): AsyncGenerator<Uint8Array> {
-  for await (const { file, offset, data, fileEvent } of frames) {
+  for await (const { file, offset, data, fileEvent, timeMs } of frames) {
     const event = fileEvent === '' ? {} : { FileEvent: fileEvent };
-    yield Buffer.from(encodeJson({ Data: data, File: file, ...event, Offset: offset }));
+    const time = timeMs === undefined ? {} : { Time: new Date(timeMs).toISOString().replace('.000', '') };
+    yield Buffer.from(encodeJson({ Data: data, File: file, ...event, Offset: offset, ...time }));
   }
 }
 

@@ -12,7 +12,13 @@ export const FRAMES_OR_TEXT: readonly OtherContent[] = [
         'StreamFrame',
         objectOf(
           {},
-          { Data: { type: 'string', contentEncoding: 'base64' }, File: TEXT, FileEvent: TEXT, Offset: INTEGER },
+          {
+            Data: { type: 'string', contentEncoding: 'base64' },
+            File: TEXT,
+            FileEvent: TEXT,
+            Offset: INTEGER,
+            Time: { type: 'string', format: 'date-time' },
+          },
         ),
       ),
     },

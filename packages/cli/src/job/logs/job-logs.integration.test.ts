@@ -5,7 +5,10 @@ import { startScriptedAgent } from '../../testing/scripted-agent.js';
 const STOPPED = { ClientStatus: 'complete', DesiredStatus: 'stop' };
 
 /** The allocations are named `a0`, `a1` and so on. The node of `a2` is down. */
-async function run(args: readonly string[], { allocs = [{}], job = {}, text = 'hi\n', isTerminal = false } = {}) {
+async function run(
+  args: readonly string[],
+  { allocs = [{}], job = {}, text = 'hi\n', isTerminal = false, frames = '' } = {},
+) {
   const TaskStates = { server: { State: 'dead', StartedAt: '2026-01-02T03:04:05Z' } };
   const frame = { File: 'server.stdout.0', Data: Buffer.from(text).toString('base64') };
   const agent = await startScriptedAgent({
@@ -14,7 +17,7 @@ async function run(args: readonly string[], { allocs = [{}], job = {}, text = 'h
     'GET /v1/job/web/allocations': allocs.map((changes, at) =>
       allocOf({ ID: `a${at}`, NextAllocation: '', TaskStates, ...changes }),
     ),
-    'GET /v1/client/fs/logs/a0': frame,
+    'GET /v1/client/fs/logs/a0': frames === '' ? frame : () => ({ status: 200, body: frames }),
     'GET /v1/client/fs/logs/a1': frame,
     'GET /v1/client/fs/logs/a2': () => ({ status: 404, body: 'No path to node' }),
   });
@@ -36,6 +39,27 @@ test('prints the other logs if a node is down, and fails', async () => {
     out: '[a1 server] hi\n',
     error: expect.stringContaining('==> [a2 server] cannot read the log on node alder: '),
   });
+});
+
+test('-timestamps gives each line the time of its first byte, or says that it is unknown', async () => {
+  const frames = (
+    [
+      [0, 'old\n', undefined],
+      [4, 'a\nb', '2026-01-02T03:04:05Z'],
+      [7, 'b\nc\nd', '2026-01-02T03:04:09Z'],
+    ] as const
+  )
+    .map(([Offset, text, Time]) => JSON.stringify({ File: 'server.stdout.0', Offset, Data: btoa(text), Time }))
+    .join('');
+  const lines = [
+    'unknown              [a0 server] old\n',
+    '2026-01-02T03:04:05Z [a0 server] a\n',
+    '2026-01-02T03:04:05Z [a0 server] bb\n',
+    '2026-01-02T03:04:09Z [a0 server] c\n',
+    '2026-01-02T03:04:09Z [a0 server] d\n',
+  ];
+  expect((await run(['-timestamps', 'web'], { frames })).out).toBe(lines.join(''));
+  expect((await run(['-timestamps', '-n=3', 'web'], { frames })).out).toBe(lines.slice(2).join(''));
 });
 
 test('a task cannot overwrite its tag in a terminal', async () => {

@@ -19,13 +19,15 @@ type Path = typeof LOGS | typeof CHANGES;
 /** Shares a bounded number of connections among any number of logs. */
 export class LogRequests {
   readonly #client: ApiClient;
+  readonly #logQuery: RequestParameters;
   readonly #clock = new SystemClock();
   readonly #reads = new FairSemaphore([MAX_READS, MAX_READS_PER_NODE]);
   readonly #streams = new Set<AbortScope>();
   #maxStreams = MAX_STREAMS;
 
-  constructor(client: ApiClient) {
+  constructor(client: ApiClient, { timestamps }: { readonly timestamps: boolean }) {
     this.#client = client;
+    this.#logQuery = timestamps ? { timestamps } : {};
   }
 
   get canStream(): boolean {
@@ -34,7 +36,7 @@ export class LogRequests {
 
   /** Follows a log until its stream ends or the scope aborts, which it also does when other logs need the connection. */
   stream(query: RequestParameters, scope: AbortScope): AsyncGenerator<StreamFrame> {
-    return this.#stream(LOGS, query, scope);
+    return this.#stream(LOGS, { ...query, ...this.#logQuery }, scope);
   }
 
   /** Like {@link stream}, but its frames only name the job's logs that change on the node of an allocation. */
@@ -59,7 +61,7 @@ export class LogRequests {
     { nodeId, signal }: { readonly nodeId: string; readonly signal: AbortSignal },
     consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>,
   ): Promise<T> {
-    return this.#reads.run([nodeId], () => consume(this.#request(LOGS, query, signal)));
+    return this.#reads.run([nodeId], () => consume(this.#request(LOGS, { ...query, ...this.#logQuery }, signal)));
   }
 
   async *#request(path: Path, query: RequestParameters, signal: AbortSignal): AsyncGenerator<StreamFrame> {

@@ -20,6 +20,10 @@ export const LOG_FLAGS = {
   f: { kind: 'bool', usage: 'follow the logs, and those of new allocations, until interrupted' },
   stdout: { kind: 'bool', usage: 'show only standard output' },
   stderr: { kind: 'bool', usage: 'show only standard error' },
+  timestamps: {
+    kind: 'bool',
+    usage: 'begin each line with the time at which it was written, in UTC, if that is known',
+  },
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof CLIENT_FLAGS & typeof LOG_FLAGS>;
@@ -46,7 +50,8 @@ export async function showLogs(
     if (flags.f !== true) throw new Error(ifEmpty);
     io.writeError(`==> ${ifEmpty}; waiting\n`);
   }
-  const requests = new LogRequests(client);
+  const { timestamps = false } = flags;
+  const requests = new LogRequests(client, { timestamps });
   const clock = new SystemClock();
   const changes = new LogChanges(requests, clock);
   const show = async (scope: AbortScope): Promise<number> => {
@@ -57,7 +62,7 @@ export async function showLogs(
         changes,
         clock,
         signal,
-        output: createLogOutput(source, io, wantsColour(flags, io)),
+        output: createLogOutput(source, io, { isColoured: wantsColour(flags, io), timestamps }),
       });
     if (flags.f !== true) {
       const results = await Promise.all([...initial.values()].map((source) => open(source, start).print()));

@@ -171,24 +171,29 @@ export class TaskLog {
     // The offset 0 stands for the whole newest file.
     const offset = Math.max(1, start.offset);
     const position = new LogPosition();
-    const parts: Uint8Array[] = [];
+    const parts: Pick<StreamFrame, 'data' | 'timeMs'>[] = [];
     let size = 0;
     await this.#read({ origin: 'end', offset }, async (frames) => {
       for await (const frame of frames) {
-        parts.push(position.advance(frame).bytes);
+        parts.push({ ...frame, data: position.advance(frame).bytes });
         size += frame.data.length;
         if (size > offset) break;
       }
     });
     const tail = new LineTail(start.lines ?? Infinity);
-    tail.push(Buffer.concat(parts));
+    const all = Buffer.concat(parts.map(({ data }) => data));
+    tail.push(all);
     const bytes = tail.open();
     const isCut = start.lines !== undefined && bytes.length === size && size >= offset;
     if (isCut && offset < MAX_TAIL_BYTES)
       return this.#readTail({ ...start, offset: Math.min(8 * offset, MAX_TAIL_BYTES) });
     this.#position = position;
     this.#tail = undefined;
-    await this.#deps.output.write(bytes);
+    let skipped = all.length - bytes.length;
+    for (const { data, timeMs } of parts) {
+      if (skipped < data.length) await this.#deps.output.write(data.subarray(skipped), timeMs);
+      skipped = Math.max(0, skipped - data.length);
+    }
   }
 
   #read<T>(range: object, consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>): Promise<T> {
@@ -208,7 +213,7 @@ export class TaskLog {
       }
       if (bytes.length === 0) continue;
       this.#idleReads = 0;
-      await output.write(bytes);
+      await output.write(bytes, frame.timeMs);
       size += bytes.length;
       if (size >= maxBytes) return false;
     }

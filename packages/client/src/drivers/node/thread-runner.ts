@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { Worker } from 'node:worker_threads';
+import { recordsDirectory } from '../../alloc-fs/records.js';
 import { clientError } from '../../errors.js';
 import { demandOfThread } from '../supervisor/cpu-demand.js';
 import { overdueReason, Watchdog } from '../supervisor/watchdog.js';
@@ -64,12 +65,12 @@ class ThreadTask implements RunningTask {
   ) {
     this.#worker = worker;
     this.#clock = clock;
-    if (!start.logs.disabled) for (const name of ['stdout', 'stderr'] as const) this.#keep(start, name);
-    const stderr = start.logs.disabled ? undefined : openOutput(start, 'stderr');
+    if (!start.logs.disabled) this.#keep(start, 'stdout');
+    const stderr = start.logs.disabled ? undefined : this.#keep(start, 'stderr');
     worker.on('error', (error: NodeJS.ErrnoException) => {
       this.#exitCode = 1;
       this.#reason ||= error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? 'out of memory' : '';
-      stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`));
+      stderr?.write(Buffer.from(`${error.stack ?? error.message}\n`), clock.now());
     });
     let threadId: number | undefined;
     const watchdog = new Watchdog(heartbeatMs, {
@@ -132,14 +133,21 @@ class ThreadTask implements RunningTask {
     await this.#worker.terminate();
   }
 
-  #keep(start: TaskStart, name: 'stdout' | 'stderr'): void {
+  #keep(start: TaskStart, name: 'stdout' | 'stderr'): RotatingFile {
     const file = openOutput(start, name);
-    this.#worker[name].on('data', (chunk: Buffer) => file.write(chunk));
+    this.#worker[name].on('data', (chunk: Buffer) => file.write(chunk, this.#clock.now()));
     this.#worker[name].once('close', () => file.close());
+    return file;
   }
 }
 
-function openOutput({ logFolder, logs, taskName }: TaskStart, name: 'stdout' | 'stderr'): RotatingFile {
+function openOutput({ logFolder, logs, taskFolder, taskName }: TaskStart, name: 'stdout' | 'stderr'): RotatingFile {
   const { maxFiles, maxFileSizeMb } = logs;
-  return new RotatingFile({ folder: logFolder, name: `${taskName}.${name}`, maxFiles, maxBytes: maxFileSizeMb * MIB });
+  return new RotatingFile({
+    folder: logFolder,
+    name: `${taskName}.${name}`,
+    maxFiles,
+    maxBytes: maxFileSizeMb * MIB,
+    timesFolder: recordsDirectory(taskFolder),
+  });
 }

@@ -112,7 +112,7 @@ export class NodeSupervisor {
       }
       const { started, ended } = runShim(shim);
       const output = { stdout: stdout.read, stderr: stderr.read, heartbeat: heartbeat?.read };
-      void this.#watch(record, stateFile, watchRun(record, output, { clock, ended }));
+      void this.#watch(record, stateFile, watchRun(record, output, { clock, ended, records: stateFile.folder }));
       return started.then(() => record);
     } catch (error) {
       for (const { read } of taken) closeSync(read);
@@ -144,7 +144,7 @@ export class NodeSupervisor {
       const output = openOutput(record);
       if (output !== undefined) {
         quietly(() => stateFile.write({ ...record, supervisor: this.#self }));
-        return watchRun(record, output, { clock, ended: ended() });
+        return watchRun(record, output, { clock, ended: ended(), records: stateFile.folder, isAdopted: true });
       }
       // Without a reader, the task would block on its output.
       if (process.platform !== 'linux') killGroup(record.pid, 'SIGKILL');

@@ -3,6 +3,7 @@ import { basename, dirname, resolve } from 'node:path';
 import { Directory, using } from '../../alloc-fs/directory.js';
 import { listNamesSync } from '../../alloc-fs/listing.js';
 import { openForAppend } from '../../alloc-fs/regular-file.js';
+import { TimesWriter } from './times-writer.js';
 
 export interface RotatingFileOptions {
   readonly folder: string;
@@ -14,6 +15,8 @@ export interface RotatingFileOptions {
   readonly maxBytes: number;
   /** Owner of the files; default: the user of this process. */
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
+  /** Where the times of the output are kept: the task's `recordsDirectory`. Default: nowhere. */
+  readonly timesFolder?: string | undefined;
 }
 
 /** A position in the output that stays valid across rotations. */
@@ -39,16 +42,19 @@ const MAX_SKIPPED = 100;
  */
 export class RotatingFile {
   readonly #options: RotatingFileOptions;
+  readonly #times: TimesWriter | undefined;
   #file: OpenFile | undefined;
 
   constructor(options: RotatingFileOptions) {
     this.#options = options;
+    const { timesFolder } = options;
+    this.#times = timesFolder === undefined ? undefined : new TimesWriter({ ...options, folder: timesFolder });
     // Creates the file at once, so that the log exists even if the task writes nothing.
     this.write(new Uint8Array());
   }
 
-  /** Never throws. */
-  write(data: Uint8Array): void {
+  /** Never throws. @param timeMs - when the task has written the data, Unix milliseconds; default: unknown */
+  write(data: Uint8Array, timeMs?: number): void {
     try {
       this.#file ??= using(this.#directory({ create: true }), (directory) => this.#openNewest(directory));
       for (let rest = data; rest.length > 0; ) {
@@ -59,7 +65,9 @@ export class RotatingFile {
         const { maxBytes } = this.#options;
         const space = (file.size < maxBytes ? maxBytes : 2 * maxBytes) - file.size;
         if (space <= 0) return this.close();
-        const written = writeSync(file.descriptor, rest, 0, Math.min(rest.length, space));
+        const length = Math.min(rest.length, space);
+        this.#times?.record(file, length, timeMs);
+        const written = writeSync(file.descriptor, rest, 0, length);
         file.size += written;
         rest = rest.subarray(written);
       }
@@ -86,6 +94,7 @@ export class RotatingFile {
   close(): void {
     const file = this.#file;
     this.#file = undefined;
+    this.#times?.close();
     if (file !== undefined) closeQuietly(file.descriptor);
   }
 

@@ -1,5 +1,6 @@
 import type { Clock } from '@steppe/runtime';
 import { killGroup, raceDeadline } from '@steppe/runtime/internal';
+import { readSync } from 'node:fs';
 import { Socket } from 'node:net';
 import { constants } from 'node:os';
 import { explainRefusedForks, pidsCgroup } from '../../cgroups/refused-forks.js';
@@ -17,6 +18,17 @@ export interface RunOutput {
   readonly heartbeat: number | undefined;
 }
 
+interface RunWatch {
+  readonly clock: Clock;
+  readonly ended: Promise<TaskExit>;
+  /** The task's `recordsDirectory`. */
+  readonly records: string;
+  /** Whether the run is taken over, so that its pipes may hold output of any age. */
+  readonly isAdopted?: boolean;
+}
+
+/** The most that a pipe holds, unless the system's limit was raised. */
+const PIPE_BYTES = 1_024 * 1_024;
 /** How long to drain remaining output after the exit, milliseconds. */
 const DRAIN_MS = 2_000;
 
@@ -24,11 +36,8 @@ const DRAIN_MS = 2_000;
  * Writes the output of a run to its logs, and kills the run if its heartbeat stops. Resolves with the exit status once
  * all output is written.
  */
-export async function watchRun(
-  record: RunRecord,
-  output: RunOutput,
-  { clock, ended }: { readonly clock: Clock; readonly ended: Promise<TaskExit> },
-): Promise<TaskExit> {
+export async function watchRun(record: RunRecord, output: RunOutput, watch: RunWatch): Promise<TaskExit> {
+  const { clock, ended } = watch;
   const { pid, heartbeatMs } = record;
   let reason = '';
   const watchdog = new Watchdog(heartbeatMs, {
@@ -41,8 +50,8 @@ export async function watchRun(
   });
   const beat = (marks: Buffer): void => watchdog.beat(marks.includes(LONG_BEAT, -1));
   const streams = [
-    keep(output.stdout, record, 'stdout'),
-    keep(output.stderr, record, 'stderr'),
+    keep(output.stdout, record, 'stdout', watch),
+    keep(output.stderr, record, 'stderr', watch),
     ...(output.heartbeat === undefined ? [] : [read(output.heartbeat, beat)]),
   ];
   const exit = await ended;
@@ -84,13 +93,25 @@ function read(descriptor: number, take: (chunk: Buffer) => void, finish = (): vo
   return { closed, close: () => socket.destroy() };
 }
 
-function keep(descriptor: number, { logs, user }: RunRecord, name: 'stdout' | 'stderr'): Stream {
+function keep(descriptor: number, { logs, user }: RunRecord, name: 'stdout' | 'stderr', watch: RunWatch): Stream {
+  const { clock, records: timesFolder, isAdopted = false } = watch;
   const { folder, task, maxFiles, maxBytes, disabled } = logs;
   if (disabled) return read(descriptor, () => undefined);
-  const file = new RotatingFile({ folder, name: `${task}.${name}`, maxFiles, maxBytes, owner: user });
+  const file = new RotatingFile({ folder, name: `${task}.${name}`, maxFiles, maxBytes, owner: user, timesFolder });
+  if (isAdopted) file.write(readBacklog(descriptor));
   return read(
     descriptor,
-    (chunk) => file.write(chunk),
+    (chunk) => file.write(chunk, clock.now()),
     () => file.close(),
   );
+}
+
+function readBacklog(descriptor: number): Uint8Array {
+  const buffer = Buffer.allocUnsafe(PIPE_BYTES);
+  try {
+    return buffer.subarray(0, readSync(descriptor, buffer));
+  } catch {
+    // The pipe is empty, and does not block.
+    return new Uint8Array();
+  }
 }
