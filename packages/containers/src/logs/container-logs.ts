@@ -1,4 +1,5 @@
 import { RotatingFile, type TaskStart } from '@steppe/client';
+import { recordsDirectory } from '@steppe/client/files';
 import { Backoff, sleep, type Clock, type Logger } from '@steppe/runtime';
 import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import type { Engine } from '../engine/engine.js';
@@ -17,7 +18,7 @@ export interface LogPositions {
 
 export interface ContainerLogsOptions {
   readonly containerId: string;
-  readonly task: Pick<TaskStart, 'taskName' | 'logFolder' | 'logs' | 'report'>;
+  readonly task: Pick<TaskStart, 'taskName' | 'taskFolder' | 'logFolder' | 'logs' | 'report'>;
   readonly hasTerminal: boolean;
   /** Size at which the engine rotates its log. */
   readonly fileBytes: number;
@@ -228,7 +229,7 @@ export class ContainerLogs {
 function openLog({ task, positions, hasTerminal }: ContainerLogsOptions, stream: LogEntry['stream']): TaskLog {
   const { maxFiles, maxFileSizeMb } = task.logs;
   const files = { folder: task.logFolder, name: `${task.taskName}.${stream}`, maxBytes: maxFileSizeMb * MIB };
-  const file = new RotatingFile({ ...files, maxFiles });
+  const file = new RotatingFile({ ...files, maxFiles, timesFolder: recordsDirectory(task.taskFolder) });
   const position = positions?.[stream];
   if (position === undefined || !hasTerminal || position.checksum !== undefined) return new TaskLog(file, position);
   const bytes = position.count + file.writtenSince(position.file);

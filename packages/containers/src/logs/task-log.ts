@@ -137,6 +137,6 @@ export class TaskLog {
     this.#checksum = crc32(data);
     this.#isPartial = data.at(-1) !== NEWLINE;
     const rest = data.subarray(Math.max(0, skipped - prefix));
-    if (rest.length > 0) this.#file.write(rest);
+    if (rest.length > 0) this.#file.write(rest, Date.parse(time) || undefined);
   }
 }
