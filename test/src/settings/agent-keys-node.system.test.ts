@@ -102,6 +102,20 @@ test.each([
   expect(await server.json('/v1/volumes?type=host')).toHaveLength(count);
 });
 
+test.each([
+  [true, []],
+  [false, ['gone']],
+])('with hold_host_volumes = %s, a node that lacks a directory offers %j', async (isOn, offered) => {
+  const volume = 'host_volume "gone" { path = "/nonexistent/gone" }';
+  const agent = await embedSingleNode(cluster, `client { hold_host_volumes = ${isOn} ${volume} }`);
+  const path = `/v1/node/${await readyNode(agent)}`;
+  await eventually(async () => {
+    const node = await agent.json<{ StatusDescription: string; HostVolumes: object | null }>(path);
+    expect(node.StatusDescription).toBe('It lacks the directories of host volumes: gone');
+    expect(Object.keys(node.HostVolumes ?? {})).toEqual(offered);
+  });
+});
+
 const WITH_META = 'include_alloc_metadata_in_metrics = true';
 
 test.each([

@@ -94,6 +94,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         introToken: client.introToken,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
+        holdHostVolumes: client.holdHostVolumes ?? false,
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
         pidsLimits: { task: client.taskPidsLimit ?? 0, total: client.totalPidsLimit ?? 0 },
         lists: client.options,

@@ -23,9 +23,18 @@ export const hostVolumeDetails = (volume: HostVolume, { isVerbose, isShort }: Di
       ['State', volume.State],
       ['Host Path', volume.HostPath],
     ]),
+    ...pendingHint(volume),
     capabilities(volume),
     ...(isShort ? [] : [allocations(volume, isVerbose)]),
   ].join('\n\n');
+
+/** A volume has a host path once it has been created. */
+const pendingHint = ({ State, HostPath, NodeID }: HostVolume): readonly string[] =>
+  State === 'pending' && HostPath !== ''
+    ? [
+        `Its node does not offer it. If \`steppe node status ${displayId(NodeID, false)}\` says that its directory is missing,\nput that back, or create an empty one to continue without the data.`,
+      ]
+    : [];
 
 export function csiVolumeDetails(volume: CSIVolume, { isVerbose, isShort }: DisplayOptions): string {
   const summary = formatKeyValues([

@@ -1,7 +1,8 @@
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { DeniedUsers } from './denied-users.js';
 import { TASK_EVENTS } from '../task-events.js';
-import { volumeProblem } from '../volumes/volume-mounts.js';
+import { isMissing } from '../volumes/directory-watch.js';
+import { taskMounts, volumeProblem } from '../volumes/volume-mounts.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AttachedHook, AllocHookContext } from './allocation-hook.js';
 import { hookFailure } from './hook-failure.js';
@@ -10,6 +11,8 @@ export interface ValidationHookDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Users that tasks must not run as; default: none. */
   readonly deniedUsers?: DeniedUsers;
+  /** See {@link ClientRuntimeOptions.holdHostVolumes}. */
+  readonly holdHostVolumes?: boolean;
 }
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
@@ -21,8 +24,14 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
         const reason = `running as user ${JSON.stringify(task.user)} is disallowed`;
         throw hookFailure(TASK_EVENTS.hookFailed('validate', reason), 'stop');
       }
-      const problem = volumeProblem({ ...allocation.current(), task }, deps.drivers.get(task.driver));
+      const input = { ...allocation.current(), task };
+      const problem = volumeProblem(input, deps.drivers.get(task.driver));
       if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
+      // The node may not have noticed it yet, and a container engine can create what is missing.
+      for (const { source } of deps.holdHostVolumes === true ? taskMounts(input) : []) {
+        if (await isMissing(source))
+          throw hookFailure(TASK_EVENTS.hookFailed('volumes', `the directory ${source} is missing`), 'stop');
+      }
     },
   }),
 });

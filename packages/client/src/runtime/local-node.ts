@@ -16,6 +16,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../options.js';
 import type { CsiService } from '../volumes/csi-service.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
+import { OfferedVolumes } from '../volumes/offered-volumes.js';
 import { DynamicMetadata } from './dynamic-metadata.js';
 import { FingerprintLists } from './fingerprint-lists.js';
 import type { NodeStorage } from './node-storage.js';
@@ -40,6 +41,7 @@ export interface LocalNodeDeps {
 /** Builds the node's registration from its configuration, fingerprints, drivers and volumes. */
 export class LocalNode {
   readonly metadata: DynamicMetadata;
+  readonly hostVolumes: OfferedVolumes;
   readonly #options: ClientRuntimeOptions;
   readonly #deps: LocalNodeDeps;
   readonly #lists: FingerprintLists;
@@ -56,6 +58,10 @@ export class LocalNode {
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS, node } = options;
     this.metadata = new DynamicMetadata({ configured: node.meta, file: deps.storage.statePath('metadata.json') }, deps);
+    this.hostVolumes = new OfferedVolumes(
+      { configured: node.hostVolumes ?? {}, holds: options.holdHostVolumes === true },
+      deps,
+    );
     const file = deps.storage.statePath('fingerprints.json');
     this.#fingerprints = new FingerprintWatch(
       this.#lists.select([...fingerprinters.values()]),
@@ -87,7 +93,7 @@ export class LocalNode {
     this.#warnAboutUnknownNames();
     this.#warnAboutDisabledResources();
     this.#warnAboutNodeDriver();
-    await this.#deps.volumes?.restore();
+    await this.hostVolumes.start();
     return this.refresh();
   }
 
@@ -128,7 +134,7 @@ export class LocalNode {
       attributes: { ...permitted, ...(shortage && { [DISK_PRESSURE_ATTRIBUTE]: shortage }) },
     };
     const { node } = this.#options;
-    const hostVolumes = { ...volumes?.volumes, ...node.hostVolumes };
+    const hostVolumes = this.hostVolumes.offered;
     this.#registration = this.#fit({
       ...nodeRegistration(identity.id, { ...node, hostVolumes, meta: this.metadata.effective }, all),
       ...this.#deps.csi?.registration,

@@ -35,7 +35,8 @@ export interface NodeSessionDeps {
   readonly discovery: ServerDiscovery;
   readonly rebalancer: ServerRebalancer;
   readonly region: RegionGuard;
-  readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints' | 'whyNotReady'>;
+  readonly localNode: Pick<LocalNode, 'refresh' | 'watchDrivers' | 'watchFingerprints' | 'whyNotReady'> &
+    Partial<Pick<LocalNode, 'hostVolumes'>>;
   readonly diskPressure?: Pick<DiskPressure, 'description'>;
   readonly allocations: Pick<
     Allocations,
@@ -91,8 +92,13 @@ export class NodeSession {
       prepare: (lifetime) => discovery.seed(lifetime),
       whyNotReady: () => region.mismatch ?? this.stall?.message ?? localNode.whyNotReady,
       warning: () =>
-        [deps.diskPressure?.description, region.kept.length > 0 && KEPT_DATA_NOTICE].filter(Boolean).join('; ') ||
-        undefined,
+        [
+          deps.diskPressure?.description,
+          region.kept.length > 0 && KEPT_DATA_NOTICE,
+          ...(localNode.hostVolumes?.notices ?? []),
+        ]
+          .filter(Boolean)
+          .join('; ') || undefined,
       onRequest: () => region.asking(),
       onReply: (reply, contact) => this.#applyReply(reply, contact),
     });
@@ -182,6 +188,7 @@ export class NodeSession {
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
       localNode.watchFingerprints(onChange, lifetime),
       localNode.watchDrivers(onChange, lifetime),
+      localNode.hostVolumes?.run(onChange, lifetime),
       this.#watchVolumes(onChange, lifetime),
       rebalancer.run(lifetime),
       this.#watchAllocations(lifetime),

@@ -24,7 +24,7 @@ const volume = (id: string): StoredVolume => ({
 });
 
 /** A node that has stored some volumes, and whose servers list others. */
-async function create(stored: readonly unknown[], volumes: readonly StoredVolume[]) {
+async function create(stored: readonly unknown[], volumes: readonly StoredVolume[], holds = false) {
   const deps = { clock: new SimClock(), random: new FixedRandom(0), logger: new RecordingLogger() };
   const servers = new ServerList(deps);
   servers.replace(['10.0.0.1:4647']);
@@ -41,6 +41,7 @@ async function create(stored: readonly unknown[], volumes: readonly StoredVolume
     caller: new ServerCaller({ holdTimeoutMs: 1 }, { ...deps, servers }),
     plugins: [new MkdirPlugin(directory)],
     file,
+    holds,
   });
   await manager.restore();
   return { manager, clock: deps.clock, waitsMs, log: () => JSON.stringify(deps.logger.lines) };
@@ -55,6 +56,7 @@ test('after a restore, keeps the data of a volume that the servers lack, and war
   end.abort();
   await running;
   expect(existsSync(join(directory, 'new'))).toBe(true);
+  expect(manager.recreated).toEqual(['deleted']);
   expect(log()).toMatch(/recreating the volume empty.*"deleted".*its data is kept.*"new"/);
 });
 
@@ -82,4 +84,38 @@ test('does not offer the volume of an app while its directory is missing', async
   expect((await create([own], [])).manager.volumes).toEqual({});
   mkdirSync(own.hostPath);
   expect(Object.keys((await create([own], [])).manager.volumes)).toEqual([own.name]);
+});
+
+test('with the safeguard, reports a missing directory instead of creating it, until it is back', async () => {
+  const all = [volume('made'), { ...volume('registered'), pluginId: '' }];
+  const { manager, clock } = await create(all, all, true);
+  expect([manager.volumes, manager.missing, readdirSync(directory)]).toEqual([
+    {},
+    ['made', 'registered'],
+    ['volumes.json'],
+  ]);
+  const end = new AbortController();
+  const running = manager.run(() => undefined, end);
+  mkdirSync(join(directory, 'made'));
+  await eventually(() => clock.advance(100).then(() => expect(Object.keys(manager.volumes)).toEqual(['made'])));
+  end.abort();
+  await running;
+  expect([manager.missing, manager.recreated]).toEqual([['registered'], []]);
+});
+
+test('with the safeguard, creates a new volume, but an update does not replace a missing directory', async () => {
+  const all = [
+    { ...volume('updated'), step: 'create' },
+    { ...volume('new'), step: 'create', hostPath: '' },
+  ] as const;
+  const { manager } = await create([], all, true);
+  const end = new AbortController();
+  await manager.run(() => end.abort(), end);
+  expect(readdirSync(directory)).toEqual(['new', 'volumes.json']);
+});
+
+test('finds a volume that has moved with the directory of all volumes', async () => {
+  mkdirSync(join(directory, 'moved'));
+  const { manager } = await create([{ ...volume('moved'), hostPath: join(directory, 'old', 'moved') }], [], true);
+  expect(manager.volumes).toMatchObject({ moved: { path: join(directory, 'moved') } });
 });

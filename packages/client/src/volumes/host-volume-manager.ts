@@ -13,6 +13,7 @@ import type { NodeIdentity } from '../identity/node-identity.js';
 import type { ServerCaller } from '../servers/server-caller.js';
 import { levelOfFailure } from '../servers/server-failure.js';
 import type { VolumeLink } from '../servers/volume-link.js';
+import { isMissing } from './directory-watch.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
 export interface HostVolumeManagerDeps {
@@ -22,6 +23,8 @@ export interface HostVolumeManagerDeps {
   readonly plugins: readonly VolumePlugin[];
   /** File that keeps the list of volumes while the agent is stopped; `undefined` for none. */
   readonly file: string | undefined;
+  /** See {@link ClientRuntimeOptions.holdHostVolumes}. */
+  readonly holds?: boolean | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -43,6 +46,9 @@ export class HostVolumeManager {
   readonly #backoff: Backoff;
   #volumes: Volumes = {};
   #lacksVolume = false;
+  #missing: readonly string[] = [];
+  /** Names by ID. */
+  readonly #recreated = new Map<string, string>();
 
   constructor(deps: HostVolumeManagerDeps) {
     this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
@@ -52,6 +58,16 @@ export class HostVolumeManager {
   /** Volumes that exist, by name. */
   get volumes(): Volumes {
     return this.#volumes;
+  }
+
+  /** The names of the volumes that could not be restored, because their directories are missing. */
+  get missing(): readonly string[] {
+    return this.#missing;
+  }
+
+  /** The names of the volumes that have got an empty directory in place of a missing one, since the agent started. */
+  get recreated(): readonly string[] {
+    return [...this.#recreated.values()];
   }
 
   /** Tells servers which plugins the node has. */
@@ -111,10 +127,11 @@ export class HostVolumeManager {
     const { index, volumes } = await caller.poll((server, options) => link.volumes(server, identity, query, options), {
       signal,
     });
-    const before = this.#volumes;
+    const outcome = (): unknown => [this.#volumes, this.#missing, this.recreated];
+    const before = outcome();
     const reports = await this.#execute(volumes);
     await this.#save(volumes);
-    if (!isDeepStrictEqual(before, this.#volumes)) onChange();
+    if (!isDeepStrictEqual(before, outcome())) onChange();
     if (reports.length > 0) {
       await caller.call((server) => link.updateVolumes(server, identity, reports, { signal }), { signal });
     }
@@ -126,6 +143,7 @@ export class HostVolumeManager {
   async #execute(volumes: readonly StoredVolume[]): Promise<readonly VolumeReport[]> {
     const offered = new Map<string, HostVolume>();
     const reports: VolumeReport[] = [];
+    const missing: string[] = [];
     for (const volume of volumes) {
       const { id, name, namespace, requestedCapabilities, step } = volume;
       let report: VolumeReport = { id, step, problem: '', hostPath: volume.hostPath, capacityBytes: 0 };
@@ -136,6 +154,7 @@ export class HostVolumeManager {
         if (step !== 'delete') offered.set(name, { path: report.hostPath, readOnly: false, created });
       } catch (error) {
         report = { ...report, problem: errorMessage(error) };
+        if (step === 'keep' && (await isMissing(this.#pathOf(volume)))) missing.push(name);
         this.#deps.logger.warn(`failed to ${step} volume`, { volume_id: id, error: report.problem });
       }
       if (step !== 'keep' && volume.problem === '') reports.push(report);
@@ -145,6 +164,8 @@ export class HostVolumeManager {
       this.#deps.logger.warn('the servers no longer have a volume; its data is kept', { volume_id: created?.id, path });
     }
     this.#volumes = Object.fromEntries(offered);
+    this.#missing = missing;
+    for (const [id, name] of this.#recreated) if (offered.get(name)?.created?.id !== id) this.#recreated.delete(id);
     this.#lacksVolume = volumes.some(({ name, step }) => step === 'keep' && !offered.has(name));
     return reports;
   }
@@ -163,21 +184,29 @@ export class HostVolumeManager {
     }
     const plugin = this.#deps.plugins.find(({ id }) => id === pluginId);
     if (plugin === undefined) throw new Error(`this node has no volume plugin "${pluginId}"`);
-    if (step === 'keep' && (await stat(hostPath).catch(() => undefined)) === undefined) {
-      if (pluginId === 'mkdir' && parseAppVolume(name) !== undefined)
-        throw new Error(`the directory ${hostPath} is missing, and an app must not start on an empty one`);
-      this.#deps.logger.warn('volume data is missing; recreating the volume empty', {
-        volume_id: volume.id,
-        path: hostPath,
-      });
-    }
-    if (step !== 'delete') {
-      const created = await plugin.create(volume);
-      if (step === 'create') await this.#flush(created.hostPath);
-      return created;
-    }
+    if (step !== 'delete') return this.#create(volume, plugin);
     await plugin.delete(volume);
     return {};
+  }
+
+  async #create(volume: StoredVolume, plugin: VolumePlugin): Promise<Partial<VolumeReport>> {
+    const { id, name, hostPath, step } = volume;
+    const path = plugin.pathOf(volume);
+    // A volume has a host path once it has been created. An update has the step `create` too.
+    const isLost = hostPath !== '' && (await isMissing(path)) === true;
+    if (isLost && step === 'keep' && parseAppVolume(name) !== undefined)
+      throw new Error(`the directory ${path} is missing, and an app must not start on an empty one`);
+    if (isLost && this.#deps.holds === true)
+      throw new Error(`the directory ${path} is missing; put it back, or create it to continue without its data`);
+    if (isLost) this.#deps.logger.warn('volume data is missing; recreating the volume empty', { volume_id: id, path });
+    const created = await plugin.create(volume);
+    if (isLost) this.#recreated.set(id, name);
+    if (step === 'create') await this.#flush(created.hostPath);
+    return created;
+  }
+
+  #pathOf(volume: StoredVolume): string {
+    return this.#deps.plugins.find(({ id }) => id === volume.pluginId)?.pathOf(volume) ?? volume.hostPath;
   }
 
   /** A plugin that finds its files after a power cut takes them for complete. */

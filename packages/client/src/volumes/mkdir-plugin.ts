@@ -28,9 +28,13 @@ export class MkdirPlugin implements VolumePlugin {
     this.#directory = directory;
   }
 
-  async create({ id, parameters }: StoredVolume) {
-    const path = join(this.#directory, id);
-    const { mode, uid, gid } = settingsOf(parameters);
+  pathOf({ id }: StoredVolume): string {
+    return join(this.#directory, id);
+  }
+
+  async create(volume: StoredVolume) {
+    const path = this.pathOf(volume);
+    const { mode, uid, gid } = settingsOf(volume.parameters);
     await requireMounts(path);
     await makeDirectoryDurably(path);
     await chmod(path, mode);
@@ -40,8 +44,8 @@ export class MkdirPlugin implements VolumePlugin {
     return { hostPath: path, capacityBytes: 0 };
   }
 
-  async delete({ id }: StoredVolume): Promise<void> {
-    const path = join(this.#directory, id);
+  async delete(volume: StoredVolume): Promise<void> {
+    const path = this.pathOf(volume);
     if (findRemoteMount(path) === undefined) return removePath(path);
     // The mount could begin to hang at any of the many calls.
     await requireMounts(path);

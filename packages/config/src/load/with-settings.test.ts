@@ -108,7 +108,7 @@ test('a configuration that was written before the safeguards is valid', () => {
 test.each([
   ['acl', ['maxLoginsPerSubject']],
   ['auditLog', ['waitForDisk']],
-  ['client', ['diskPressure', 'taskPidsLimit', 'totalPidsLimit']],
+  ['client', ['diskPressure', 'holdHostVolumes', 'taskPidsLimit', 'totalPidsLimit']],
   ['limits', ['httpMaxActiveRequests', 'httpMaxQueuedRequests', 'httpMaxQueueTimeMs']],
   ['server', ['uploads']],
   ['telemetry', ['requireAcl']],

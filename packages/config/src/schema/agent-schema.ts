@@ -253,6 +253,8 @@ const client = {
   gc_inode_usage_threshold: int(70, FRACTIONAL),
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: bool(),
+  /** Steppe only. */
+  hold_host_volumes: bool({ wire: false }),
   /** Steppe only: what the node does when its disk is nearly full. */
   disk_pressure: block(DISK_PRESSURE_SETTINGS, { wire: false }),
   no_host_uuid: noEffect(nullableBool(true)),
@@ -536,7 +538,10 @@ export type AgentConfig = Omit<
 > & {
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
-  readonly client: WithOptional<Settings['client'], 'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure'>;
+  readonly client: WithOptional<
+    Settings['client'],
+    'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure' | 'holdHostVolumes'
+  >;
   readonly limits: WithOptional<
     Settings['limits'],
     'httpMaxActiveRequests' | 'httpMaxQueuedRequests' | 'httpMaxQueueTimeMs'

@@ -10,6 +10,7 @@ const NEWER: ReadonlySet<string> = new Set([
   'config.acl.maxLoginsPerSubject',
   'config.auditLog.waitForDisk',
   'config.client.diskPressure',
+  'config.client.holdHostVolumes',
   'config.client.taskPidsLimit',
   'config.client.totalPidsLimit',
   'config.limits.httpMaxActiveRequests',

@@ -204,6 +204,13 @@ export type { Matcher } from '../ingress-tags/rule.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';
-export { COPY_NOTICE, COPY_REFUSAL, KEPT_DATA_NOTICE, SERVER_COPY_REFUSAL } from '../node/node-notices.js';
+export {
+  COPY_NOTICE,
+  COPY_REFUSAL,
+  KEPT_DATA_NOTICE,
+  MISSING_VOLUMES_NOTICE,
+  RECREATED_VOLUMES_NOTICE,
+  SERVER_COPY_REFUSAL,
+} from '../node/node-notices.js';
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
 export { encodeSchedulerConfiguration, SAFEGUARDS_WIRE } from '../scheduling/scheduler-configuration.js';

@@ -94,6 +94,8 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'host_volume.path': 'Directory of the node that the volume offers.',
       'host_volume.read_only': 'Offers the volume for reading only.',
       host_volumes_dir: ['Directory in which dynamic host volumes are created.', '`host_volumes` in `data_dir`'],
+      hold_host_volumes:
+        'Makes a host volume wait for its [missing directory](../jobs/storage.md#a-missing-directory).',
       gc_volumes_on_node_gc: "Makes the servers forget the node's dynamic host volumes when they collect the node.",
     },
   },
