@@ -120,6 +120,9 @@ function clientBlock({ servers, device, nodePool, nodeClass }: Settings): string
   enabled = true
   servers = ${quote(servers)}
 ${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network}
+  # A host volume whose directory is missing waits for it, instead of beginning empty.
+  hold_host_volumes = true
+
   options {
     # Ports and services get this agent's address, even if its interface has others.
     "network.own_address" = "true"
