@@ -3,6 +3,7 @@ import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { chmodSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
+import { decodeSpan } from '../../files/log-times.js';
 import { NodeSupervisor } from './node-supervisor.js';
 import { PipeStore } from './pipe-store.js';
 import type { SupervisedCommand } from './supervised-command.js';
@@ -54,6 +55,13 @@ test('passes variables and arguments and returns the exit code without special s
 test('starts a program whose path looks like a variable', async () => {
   symlinkSync('/bin/echo', join(directory, 'a=b'));
   expect((await run({ command: join(directory, 'a=b'), args: ['here'] })).output).toBe('here\n');
+});
+
+test('records when the output has arrived', async () => {
+  const begunAt = Math.floor(Date.now() / 1_000);
+  await run({ command: '/bin/echo', args: ['now'] });
+  const span = decodeSpan(readFileSync(join(directory, 'notes', 'main.stdout.0.times')));
+  expect([span.start, span.end, span.second >= begunAt]).toEqual([0, 4, true]);
 });
 
 const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
