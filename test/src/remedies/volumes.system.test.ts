@@ -93,6 +93,24 @@ cluster.describe('the remedies for a database whose volume is on a node', () => 
       follow: ({ run }) => run('c1', 'start'),
     }));
 
+  test('that has lost its directory', async () => {
+    const volumes = `${WORKER_DATA}/host_volumes`;
+    const lose = `mv ${volumes} ${volumes}.away`;
+    const restore = `rm -rf ${volumes}; mv ${volumes}.away ${volumes}`;
+    const hold = (isOn: boolean): string => reconfigure(`s/hold_host_volumes = .*/hold_host_volumes = ${isOn}/`);
+    await cluster.cure('nodes.disks/missing-volume', {
+      stage: async () => {
+        await c1(`${lose}; ${hold(true)}`);
+        expect(await c1(`ls ${WORKER_DATA}`)).not.toMatch(/^host_volumes$/m);
+      },
+      follow: () => c1(restore),
+    });
+    await cluster.cure('nodes.disks/recreated-volume', {
+      stage: () => c1(`${lose}; ${hold(false)}`),
+      follow: () => c1(`${restore}; ${hold(true)}`),
+    });
+  });
+
   test('that is under disk pressure', () =>
     cluster.cure('jobs.volumes/unready', {
       stage: async () => {
