@@ -3674,6 +3674,7 @@ export interface StreamFrame {
   File?: string;
   FileEvent?: string;
   Offset?: number;
+  Time?: string;
 }
 
 export interface TagVersionRequest {
@@ -5369,6 +5370,8 @@ export interface Paths {
         follow?: boolean;
         /** Resumes at `offset` in the log file with this number, or with the next file if it is gone. */
         file?: number;
+        /** Whether each frame has the `Time` at which its data was written, where that is known. */
+        timestamps?: boolean;
         /** Whether to send the content as text, without frames. */
         plain?: boolean;
         /** Where `offset` counts from. Default: `start`. */

@@ -5,11 +5,16 @@ import type { AppSpec, Strings } from '../record/app-spec.js';
 
 type Cron = AppSpec['cron'];
 
+function withoutTimeout(task: Cron[string]): Cron[string] {
+  const { timeout: _, ...rest } = task;
+  return rest;
+}
+
 export function splitTimeouts(tasks: Cron): { readonly cron: Cron; readonly cronTimeouts?: Strings } {
   const all = Object.entries(tasks);
   const limited = all.flatMap(([name, { timeout }]) => (timeout === undefined ? [] : [[name, timeout] as const]));
   return {
-    cron: Object.fromEntries(all.map(([name, { timeout: _, ...task }]) => [name, task])),
+    cron: Object.fromEntries(all.map(([name, task]) => [name, withoutTimeout(task)])),
     ...(limited.length > 0 && { cronTimeouts: Object.fromEntries(limited) }),
   };
 }

@@ -144,6 +144,7 @@ export class HookContexts {
         const begin = (): void => request({ kind: 'restartTask', name, cause, isFailure: false });
         const rolling = rollingRestart();
         if (rolling?.applies(runner.task) === true) return rolling.takeTurn(begin, isDue);
+        if (!isDue(false)) return false;
         begin();
         return true;
       },

@@ -232,9 +232,10 @@ export interface TaskHookContext {
   rollingRestart?(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
   /**
    * Restarts an unhealthy task in the turn of its allocation, unless it is no longer due by then. No restart policy applies.
+   * @param isDue - learns whether the turn is one that the servers give
    * @returns whether the restart has begun @internal
    */
-  restartInTurn?(cause: UntimedEvent, isDue: () => boolean): Promise<boolean>;
+  restartInTurn?(cause: UntimedEvent, isDue: (isGranted: boolean) => boolean): Promise<boolean>;
   /** Stops the task because it is not healthy; its restart policy decides about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
   /** Rejects with CLIENT_TASK_NOT_RUNNING or DRIVER_SIGNAL_INVALID. @param reason - shown in the event */

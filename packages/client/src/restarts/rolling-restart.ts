@@ -94,16 +94,15 @@ export class RollingRestart implements AttachedHook {
    * Begins the restart of an unhealthy task once the allocation has a slot. The wait is not stored, because the next agent
    * judges the task anew. @returns whether it was still due by then
    */
-  async takeTurn(begin: () => void, isDue: () => boolean): Promise<boolean> {
+  async takeTurn(begin: () => void, isDue: (isGranted: boolean) => boolean): Promise<boolean> {
     const { signal } = this.#end;
-    const isWanted = (): boolean => !signal.aborted && isDue();
     this.#slot.reset();
     let answer = await this.#slot.acquire(signal);
-    while ('retryMs' in answer && isWanted()) {
+    while ('retryMs' in answer && !signal.aborted && isDue(true)) {
       await sleep(this.#deps.clock, answer.retryMs, { signal }).catch(() => undefined);
       answer = await this.#slot.acquire(signal);
     }
-    if (!isWanted()) {
+    if (signal.aborted || !isDue(answer.status === 'granted')) {
       if (!this.#isActive) await this.#slot.release(signal);
       return false;
     }

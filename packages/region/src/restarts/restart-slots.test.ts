@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { Allocation, NodeCredentials } from '@steppe/domain';
+import { SERVICE_REGISTRATION_WIRE, type Allocation, type NodeCredentials } from '@steppe/domain';
 import { SLOT_LEASE_MS, type SlotReply } from '@steppe/domain/internal';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state';
 import { RESTART_SLOTS } from '@steppe/state/internal';
 import { SeededRandom } from '@steppe/testing';
 import { Secret } from '@steppe/values';
@@ -189,4 +189,30 @@ test.each([1, 2, 3, 4, 5])('with seed %i, all allocations restart and never too 
     await region.settle(250);
   }
   expect([waiting.size, most]).toEqual([0, limit]);
+});
+
+test.each([
+  ['warning', 'passing', 'granted'],
+  ['warning', 'warning', 'queued'],
+  ['warning', 'critical', 'queued'],
+  ['critical', 'warning', 'granted'],
+] as const)('an instance of an app that is %s, beside one that is %s, is %s', async (own, other, expected) => {
+  const [a, b] = await place({ Meta: { steppe_restart_unhealthy: 'true' } });
+  await region.state.transact((tx) => {
+    for (const [{ id, namespace, jobId, nodeId }, health] of [
+      [a, own],
+      [b, other],
+    ] as const)
+      tx.put(SERVICE_INSTANCES, {
+        ...SERVICE_REGISTRATION_WIRE.empty,
+        id,
+        allocId: id,
+        namespace,
+        jobId,
+        nodeId,
+        health,
+        isDeleted: false,
+      });
+  });
+  expect(await status(a)).toBe(expected);
 });

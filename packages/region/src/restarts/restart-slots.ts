@@ -1,8 +1,17 @@
 import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
-import { restartLimit, SLOT_LEASE_MS, slotHoldMs, type SlotReply } from '@steppe/domain/internal';
+import { restartsUnhealthy } from '@steppe/domain/apps/internal';
+import { restartLimit, serviceHealth, SLOT_LEASE_MS, slotHoldMs, type SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { ListeningTime, onBeat } from '@steppe/runtime/internal';
-import { ALLOCATIONS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  jobKey,
+  NODES,
+  SERVICE_INSTANCES,
+  type Leadership,
+  type StateReader,
+  type StateStore,
+} from '@steppe/state';
 import { RESTART_SLOTS, type RestartSlot } from '@steppe/state/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
@@ -82,6 +91,8 @@ export class RestartSlots implements Startable {
     if (job === undefined || spec === undefined) throw refused('the job of the allocation cannot be read');
     // Its node is about to stop it, so it is not queued.
     if (isTerminalAllocation(allocation)) return { status: 'queued', retryMs: STOPPED_RETRY_MS };
+    if (restartsUnhealthy(spec) && isSlowAndNeeded(snapshot, allocation))
+      return { status: 'queued', retryMs: MAX_RETRY_MS };
     const limit = restartLimit(job, spec);
     const holdMs = slotHoldMs(spec);
     // The node may have an earlier version of the job.
@@ -182,6 +193,17 @@ export class RestartSlots implements Startable {
 const groupKey = ({ namespace, jobId, taskGroup }: Allocation): string => JSON.stringify([namespace, jobId, taskGroup]);
 
 const refused = (message: string): SteppeError => new SteppeError({ code: 'RESTART_SLOT_REFUSED' }, message);
+
+/** Timeouts alone must not take the last instances of an app out of service, as a restart would. */
+function isSlowAndNeeded(reader: StateReader, { id, namespace, jobId }: Allocation): boolean {
+  const rows = [...reader.find(SERVICE_INSTANCES, 'job', jobKey({ namespace, id: jobId }))].filter(
+    (row) => !row.isDeleted,
+  );
+  return (
+    rows.some(({ allocId, health }) => allocId === id && health === 'warning') &&
+    !rows.some((row) => serviceHealth(row, reader.get(NODES, row.nodeId)) === 'passing')
+  );
+}
 
 /** Whether a slot stays with its allocation. @param isRenewed - whether its lease has been renewed in time */
 function isSlotHeld(

@@ -16,7 +16,7 @@ const jobFile = (setting: string): string => `job "shop" {
 }`;
 
 /** An instance that has served for ten seconds. */
-async function instance(setting = 'true') {
+async function instance(setting = 'true', isGranted = true) {
   const clock = new SimClock();
   const example = exampleAllocation('a', jobFile(setting), {});
   const check = {
@@ -35,7 +35,7 @@ async function instance(setting = 'true') {
       ...task,
       state: () => ({ ...task.state(), startedAtMs: restarts.length }),
       restartInTurn: async (cause, isDue) => {
-        if (!isDue()) return false;
+        if (!isDue(isGranted)) return false;
         causes.push(cause.displayMessage);
         restarts.push(Math.round(clock.monotonic() / 10_000) * 10);
         return true;
@@ -88,6 +88,14 @@ test('an instance that is slow, or passes now and then, stays, and one that hang
   for (const health of ['critical', 'passing', 'critical', 'passing'] as const) await stay(health, 25);
   await stay('warning', 40, 'hangs');
   expect(restarts).toEqual([240]);
+});
+
+test('without a turn from the servers, only an instance that is out of service restarts', async () => {
+  const { restarts, stay } = await instance('true', false);
+  await stay('warning', 300, 'hangs');
+  expect(restarts).toEqual([]);
+  await stay('critical', 40);
+  expect(restarts).toHaveLength(1);
 });
 
 test('a group without the setting is not watched', async () => {

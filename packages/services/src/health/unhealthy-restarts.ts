@@ -2,6 +2,7 @@ import { HOOK_ORDER, TASK_EVENTS, type AllocationHook, type AllocHookContext, ty
 import { restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { isHealthyService } from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';
+import { backoffMs } from '@steppe/runtime/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import { failingCheck } from '../checks/failing-check.js';
 import type { ScheduledCheck } from '../checks/scheduled-check.js';
@@ -16,8 +17,7 @@ interface UnhealthyRestartsDeps {
 
 const EVALUATE_MS = 1_000;
 /** How long an instance must be unhealthy for its first restart. Each restart doubles that. */
-const FIRST_PAUSE_MS = 30_000;
-const MAX_PAUSE_MS = 30 * 60_000;
+const PAUSES = { baseMs: 30_000, maxMs: 30 * 60_000 };
 /** After this time in service, the pauses start over. */
 const RECOVERED_MS = 10 * 60_000;
 
@@ -90,7 +90,7 @@ class WatchedInstance implements AttachedHook {
     const startMs = run.hasServed ? 0 : (this.#allocation.current().group.update?.healthyDeadlineMs ?? 0);
     if (sick === undefined) {
       if (this.#restarts > 0 && lastedMs >= RECOVERED_MS) this.#count(0);
-    } else if (!this.#isWaiting && lastedMs >= startMs + Math.min(FIRST_PAUSE_MS * 2 ** this.#restarts, MAX_PAUSE_MS))
+    } else if (!this.#isWaiting && lastedMs >= startMs + backoffMs(PAUSES, this.#restarts + 1))
       void this.#restart(sick, run, lastedMs);
   }
 
@@ -104,7 +104,11 @@ class WatchedInstance implements AttachedHook {
     const cause = TASK_EVENTS.restartSignaled(
       `healthcheck: restarted after its check had failed for ${time}${result && `: ${result}`}`,
     );
-    const isDue = (): boolean => this.#starts() === run.starts && this.#sickCheck() !== undefined;
+    // One that only hangs may be the last in service, which only the servers know.
+    const isDue = (isGranted: boolean): boolean => {
+      const health = this.#starts() === run.starts ? this.#sickCheck()?.health : undefined;
+      return health === 'critical' || (health !== undefined && isGranted);
+    };
     this.#isWaiting = true;
     if (await task?.restartInTurn?.(cause, isDue)) this.#count(this.#restarts + 1);
     run.sinceMs = this.#deps.clock.monotonic();
