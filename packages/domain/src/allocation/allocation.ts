@@ -135,6 +135,8 @@ export const STORED_ALLOCATION_WIRE = wireSchema({
   preemptionNamespaces: optional(textMap('PreemptionNamespaces')),
   /** Set by the placement; missing without CSI volumes. */
   csiClaims: optional(list('CSIClaims', CSI_CLAIM_WIRE)),
+  /** Set by a drain that starts the replacement first. The allocation runs on until it is marked for migration. */
+  awaitsSuccessor: optional(flag('AwaitsSuccessor')),
 });
 export type Allocation = WireOf<typeof STORED_ALLOCATION_WIRE>;
 

@@ -21,4 +21,5 @@ export {
   stepId,
   variablePath,
 } from './app-marks.js';
+export { prefersDifferentNodes, startsReplacementFirst } from './app-placement.js';
 export { isIngress } from './ingress-job.js';

@@ -45,6 +45,7 @@ export {
   STOPPED_FOR_UPDATE,
   wasSetUp,
 } from '../allocation/handover.js';
+export { follows, successorsOf } from '../allocation/successors.js';
 export { restartLimit, SLOT_LEASE_MS, slotHoldMs } from '../allocation/restart-slot.js';
 export type { SlotHolder, SlotReply } from '../allocation/restart-slot.js';
 export type { DiskDemand, DiskExport, Predecessor } from '../allocation/handover.js';

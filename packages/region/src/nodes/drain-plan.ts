@@ -5,11 +5,11 @@ import {
   type Allocation,
   type DrainStrategy,
   type Job,
-  type JobKey,
   type Node,
   type Task,
   type TaskGroup,
 } from '@steppe/domain';
+import { startsReplacementFirst } from '@steppe/domain/apps/internal';
 import { drainDeadlineMs } from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
@@ -19,6 +19,7 @@ import { hasSafeguard } from '../settings/safeguards.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
+import { awaitingSuccessors, isReleased, jobKeyOf, successionOf, type Succession } from './drain-successors.js';
 import { leavingAttachments, losesAllControllers, usesAttachment } from './drained-volumes.js';
 import { groupBy, type Some } from './group-by.js';
 
@@ -39,24 +40,41 @@ interface GroupCapacity {
   readonly maxParallel: number;
 }
 
+/** The next step of an allocation. One that `stops first` migrates although it was to await a successor. */
+interface Migration {
+  readonly allocation: Allocation;
+  readonly step: 'migrates' | 'awaits successor' | 'stops first';
+}
+
+/** An allocation that runs on until its successor is healthy. */
+export interface Wait {
+  readonly allocation: Allocation;
+  readonly isTroubled: boolean;
+}
+
 /** Next steps for all draining nodes. */
 export interface DrainPlan {
-  /** Allocations to migrate, by node ID. */
+  /** Allocations to migrate or to give a successor, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
   /** By node ID: an unhealthy allocation for which `halt_drains` makes the drain wait. */
   readonly halted: ReadonlyMap<string, Allocation>;
+  /** By node ID: one of the allocations that await their successors, a troubled one if there is any. */
+  readonly waits: ReadonlyMap<string, Wait>;
+  /** Allocations that await a successor although their drain has been canceled. */
+  readonly released: readonly Allocation[];
   /** Fully drained nodes: every allocation that must leave is terminal, and its disk and volumes have left too. */
   readonly drainedNodeIds: readonly string[];
   /** When the plan changes even without a write, Unix milliseconds; `Infinity` for never. */
   readonly recheckAtMs: number;
-  /** Keys of the jobs with allocations on draining nodes. Other jobs and their allocations do not affect the plan. */
+  /** Keys of the jobs with allocations that are on draining nodes or await a successor. Other jobs and their allocations do not affect the plan. */
   readonly jobs: ReadonlySet<string>;
 }
 
 /**
  * Chooses the allocations to migrate. Service allocations move first, as many at once as their groups allow on all
  * nodes together; system allocations move after all others; batch allocations stay until the deadline. At the deadline
- * everything moves. CSI plugins of any job type move last, once their volumes are detached.
+ * everything moves. CSI plugins of any job type move last, once their volumes are detached. Where a group starts its
+ * replacements first, an allocation whose turn has come awaits a healthy successor before it migrates.
  */
 export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const round = new DrainPlanner(reader, nowMs);
@@ -64,12 +82,19 @@ export function planDrains(reader: StateReader, nowMs: number): DrainPlan {
   const chosen = round.choose(nodes.flatMap(({ remaining = [] }) => remaining));
   const migrate = groupBy(chosen, ({ nodeId }) => nodeId);
   const drainedNodeIds = nodes.map(({ id }) => id).filter((id) => round.isDrained(id));
-  return { migrate, halted: round.halted, drainedNodeIds, recheckAtMs: round.recheckAtMs, jobs: round.jobs };
+  const awaiting = [...awaitingSuccessors(reader)];
+  const { halted, waits, recheckAtMs, jobs } = round;
+  for (const each of awaiting) jobs.add(jobKey(jobKeyOf(each)));
+  const released = awaiting.filter((each) => isReleased(reader, each));
+  return { migrate, halted, waits, released, drainedNodeIds, recheckAtMs, jobs };
 }
 
 /** Revalidates planned migrations against a state that may have changed since. */
-export function confirmMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Allocation[] {
-  return new DrainPlanner(reader, nowMs).choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []));
+export function confirmMigrations(reader: StateReader, ids: readonly string[], nowMs: number): readonly Migration[] {
+  const round = new DrainPlanner(reader, nowMs);
+  return round
+    .choose(ids.flatMap((id) => reader.get(ALLOCATIONS, id) ?? []))
+    .map((allocation) => ({ allocation, step: round.steps.get(allocation) ?? 'migrates' }));
 }
 
 /** Revalidates the end of a drain, which an operator may have changed since. */
@@ -101,6 +126,9 @@ class DrainPlanner {
   recheckAtMs = Infinity;
   readonly jobs = new Set<string>();
   readonly halted = new Map<string, Allocation>();
+  readonly waits = new Map<string, Wait>();
+  /** Those of the chosen allocations that do not simply migrate. */
+  readonly steps = new Map<Allocation, Migration['step']>();
   readonly #reader: StateReader;
   readonly #nowMs: number;
   readonly #drains = new Map<string, NodeDrain | undefined>();
@@ -134,7 +162,7 @@ class DrainPlanner {
       if (drain.isForced || (drain.isFinal && this.#typeOf(allocation) === 'system')) final.push(allocation);
       else if (this.#typeOf(allocation) === 'service') services.push(allocation);
     }
-    const byJob = groupBy(services, (allocation) => jobKey(keyOf(allocation)));
+    const byJob = groupBy(services, (allocation) => jobKey(jobKeyOf(allocation)));
     return [...final, ...[...byJob.values()].flatMap((candidates) => this.#chooseInJob(candidates))];
   }
 
@@ -162,7 +190,7 @@ class DrainPlanner {
 
   #readDrain({ id: nodeId, status }: Node, drain: DrainStrategy): NodeDrain {
     const allocations = [...this.#reader.find(ALLOCATIONS, 'node', nodeId)];
-    for (const allocation of allocations) this.jobs.add(jobKey(keyOf(allocation)));
+    for (const allocation of allocations) this.jobs.add(jobKey(jobKeyOf(allocation)));
     const remaining = allocations.filter((each) => !isClientTerminal(each) && this.#mustLeave(each, drain));
     this.#recheckAt(drainDeadlineMs(drain) ?? Infinity);
     const workloads = remaining.filter((each) => this.#pluginsOf(each).length === 0);
@@ -204,7 +232,7 @@ class DrainPlanner {
   }
 
   #pluginsOf(allocation: Allocation): readonly CsiPlugin[] {
-    const key = `${jobKey(keyOf(allocation))}\0${allocation.jobModifyIndex}\0${allocation.taskGroup}`;
+    const key = `${jobKey(jobKeyOf(allocation))}\0${allocation.jobModifyIndex}\0${allocation.taskGroup}`;
     const plugins =
       this.#plugins.get(key) ??
       groupOf(jobOfAllocation(this.#reader, allocation), allocation)?.tasks.flatMap(
@@ -217,8 +245,8 @@ class DrainPlanner {
 
   #chooseInJob(candidates: Some<Allocation>): readonly Allocation[] {
     // Its migrate block is unknown, and nothing could replace its allocations.
-    if (isJobUnreadable(this.#reader, keyOf(candidates[0]))) return [];
-    const job = readJob(this.#reader, keyOf(candidates[0]));
+    if (isJobUnreadable(this.#reader, jobKeyOf(candidates[0]))) return [];
+    const job = readJob(this.#reader, jobKeyOf(candidates[0]));
     // Allocations that will be stopped anyway are not rate-limited.
     if (job === undefined || job.stop) return candidates;
     const live = [...allocationsOfJob(this.#reader, job)].filter((each) => !isTerminalAllocation(each));
@@ -237,17 +265,46 @@ class DrainPlanner {
       if (!groups.has(version)) groups.set(version, groupOf(jobOfAllocation(this.#reader, allocation), allocation));
       return this.#isAvailable(allocation, groups.get(version));
     };
+    const successions = this.#successions(live, isAvailable);
+    // One that has or awaits a successor has had its turn, and counts as gone.
+    const counts = (each: Allocation): boolean => (successions.get(each.id) ?? 'none') === 'none';
     const chosen = groupMigrations(
-      candidates.map((allocation) => ({ allocation, isAvailable: isAvailable(allocation) })),
+      candidates.filter(counts).map((allocation) => ({ allocation, isAvailable: isAvailable(allocation) })),
       {
         desired: isCanary(candidates[0]) ? live.length : (group.count ?? 1),
-        available: live.filter(isAvailable).length,
+        available: live.filter((each) => counts(each) && isAvailable(each)).length,
         maxParallel: group.migrate?.maxParallel ?? 1,
       },
     );
     const unhealthy = chosen.length === 0 ? live.find((each) => this.#halts(each)) : undefined;
     if (unhealthy !== undefined) for (const { nodeId } of candidates) this.halted.set(nodeId, unhealthy);
-    return chosen;
+    for (const each of chosen) {
+      if (each.awaitsSuccessor === true) this.steps.set(each, 'stops first');
+      else if (startsReplacementFirst(job, group) && this.#mayServe(each)) this.steps.set(each, 'awaits successor');
+    }
+    return [...candidates.filter(({ id }) => successions.get(id) === 'healthy'), ...chosen];
+  }
+
+  /** By the ID of an allocation that awaits a successor. Also notes the waits. */
+  #successions(
+    live: readonly Allocation[],
+    isAvailable: (allocation: Allocation) => boolean,
+  ): ReadonlyMap<string, Succession> {
+    const successions = new Map<string, Succession>();
+    for (const allocation of live) {
+      if (allocation.awaitsSuccessor !== true || isLeaving(allocation)) continue;
+      const succession = successionOf(this.#reader, allocation, isAvailable);
+      successions.set(allocation.id, succession);
+      const isTroubled = succession === 'troubled';
+      const waits = (isTroubled || succession === 'starting') && !this.#isNodeLeaving(allocation.nodeId);
+      if (waits && this.waits.get(allocation.nodeId)?.isTroubled !== true)
+        this.waits.set(allocation.nodeId, { allocation, isTroubled });
+    }
+    return successions;
+  }
+
+  #mayServe(allocation: Allocation): boolean {
+    return !isIdle(allocation) && !isCanary(allocation) && !this.#isNodeLeaving(allocation.nodeId);
   }
 
   #halts({ deploymentStatus }: Allocation): boolean {
@@ -277,15 +334,13 @@ class DrainPlanner {
   }
 
   #typeOf(allocation: Allocation): string {
-    return readJob(this.#reader, keyOf(allocation))?.type ?? allocation.jobType;
+    return readJob(this.#reader, jobKeyOf(allocation))?.type ?? allocation.jobType;
   }
 
   #recheckAt(atMs: number): void {
     if (atMs > this.#nowMs) this.recheckAtMs = Math.min(this.recheckAtMs, atMs);
   }
 }
-
-const keyOf = ({ namespace, jobId }: Allocation): JobKey => ({ namespace, id: jobId });
 
 const groupOf = (job: Job | undefined, { taskGroup }: Allocation): TaskGroup | undefined =>
   job?.taskGroups.find(({ name }) => name === taskGroup);
@@ -323,7 +378,9 @@ const isIdle = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
 const usefulness = ({ allocation, isAvailable }: Candidate): number =>
   (isAvailable ? 2 : 0) + (allocation.deploymentStatus?.healthy === true ? 1 : 0);
 
-const leastUsefulFirst = (a: Candidate, b: Candidate): number => usefulness(a) - usefulness(b);
+/** Among equals, one that has found no successor keeps its turn. */
+const leastUsefulFirst = (a: Candidate, b: Candidate): number =>
+  usefulness(a) - usefulness(b) || Number(!a.allocation.awaitsSuccessor) - Number(!b.allocation.awaitsSuccessor);
 
 const forcedSinceMs = (drain: DrainStrategy): number =>
   drainDeadlineMs(drain) ?? drain.updatedAtMs ?? drain.startedAtMs;

@@ -1,15 +1,9 @@
-import {
-  isTerminalAllocation,
-  withTransition,
-  type Allocation,
-  type Evaluation,
-  type JobKey,
-  type Node,
-} from '@steppe/domain';
+import { isTerminalAllocation, withTransition, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import {
   ALLOCATIONS,
+  EVALUATIONS,
   jobKey,
   JOBS,
   NODES,
@@ -25,11 +19,13 @@ import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
+import { continuationEvent, haltEvent, stopFirstEvent, waitEvent } from './drain-events.js';
 import { confirmDrained, confirmMigrations, planDrains } from './drain-plan.js';
+import { awaitingSuccessors, isReleased, jobKeyOf, releaseWrites } from './drain-successors.js';
 import { groupBy, type Some } from './group-by.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
-import { putNode } from './node-events.js';
+import { putNode, type NodeEventInput } from './node-events.js';
 
 export interface NodeDrainerDeps {
   readonly state: StateStore;
@@ -89,9 +85,14 @@ export class NodeDrainer implements Startable {
   #affectsPlan({ mutations }: Commit): boolean {
     const snapshot = this.#deps.state.snapshot();
     const [draining] = snapshot.find(NODES, 'draining', 'true');
+    const [awaiting] = awaitingSuccessors(snapshot);
     return mutations.some(({ table, key }) => {
       if (table === NODES.name) return true;
-      if (draining === undefined) return false;
+      if (draining === undefined && awaiting === undefined) return false;
+      if (table === EVALUATIONS.name && awaiting !== undefined) {
+        const { namespace = '', jobId = '' } = snapshot.get(EVALUATIONS, key) ?? {};
+        return this.#jobs.has(jobKey({ namespace, id: jobId }));
+      }
       if (table === CSI_ATTACHMENTS.name || table === SCHEDULER_CONFIGURATION.name) return true;
       if (table === JOBS.name) return this.#jobs.has(key);
       if (table !== ALLOCATIONS.name) return false;
@@ -142,8 +143,10 @@ export class NodeDrainer implements Startable {
       retryAtMs = clock.now() + RETRY_MS;
     };
     try {
-      const { migrate, halted, drainedNodeIds, recheckAtMs, jobs } = planDrains(state.snapshot(), clock.now());
-      this.#jobs = jobs;
+      const plan = planDrains(state.snapshot(), clock.now());
+      const { migrate, halted, waits, released, drainedNodeIds, recheckAtMs } = plan;
+      this.#jobs = plan.jobs;
+      await this.#write(released, releaseAllocations).catch(failed);
       await Promise.all(
         drainedNodeIds.map((id) => this.#complete(id).catch((error: unknown) => failed(error, { node_id: id }))),
       );
@@ -152,7 +155,10 @@ export class NodeDrainer implements Startable {
       for (let start = 0; start < allocations.length; start += BATCH_SIZE) {
         await this.#markBatch(allocations.slice(start, start + BATCH_SIZE), failed);
       }
-      for (const [id, unhealthy] of halted) await this.#recordHalt(id, unhealthy);
+      for (const [id, wait] of waits)
+        if (wait.isTroubled || !halted.has(id)) await this.#recordWait(id, waitEvent(wait));
+      for (const [id, unhealthy] of halted)
+        if (waits.get(id)?.isTroubled !== true) await this.#recordWait(id, haltEvent(unhealthy));
       return Math.min(recheckAtMs, retryAtMs);
     } catch (error) {
       failed(error);
@@ -167,40 +173,43 @@ export class NodeDrainer implements Startable {
     if (drain.isDone) logger.info('node drain complete', { node_id: id });
   }
 
-  async #recordHalt(nodeId: string, { id, name }: Allocation): Promise<void> {
+  /** Tells why a drain waits, unless that is the node's last event. */
+  async #recordWait(nodeId: string, event: NodeEventInput): Promise<void> {
     const { state, clock } = this.#deps;
-    const message = `Drain waits because allocation ${id.slice(0, 8)} (${name}) is unhealthy; "steppe alloc stop" replaces it`;
-    const findUntold = (reader: StateReader): Node | undefined => {
+    const isUntold = (reader: StateReader): boolean => {
       const node = reader.get(NODES, nodeId);
-      return node?.drain !== undefined && node.events.at(-1)?.message !== message ? node : undefined;
+      return node?.drain !== undefined && node.events.at(-1)?.message !== event.message;
     };
-    if (findUntold(state.snapshot()) === undefined) return;
+    if (!isUntold(state.snapshot())) return;
     await state.transact((tx) => {
-      const node = findUntold(tx);
-      if (node !== undefined)
-        putNode(node, { message, subsystem: 'Drain', details: { unhealthy_alloc: id } }, { tx, nowMs: clock.now() });
+      if (isUntold(tx)) recordEvent(tx, nodeId, event, clock.now());
     });
   }
 
   /** Marks allocations together. If that fails, each node is tried alone. */
   async #markBatch(batch: readonly Allocation[], failed: (error: unknown, fields: NodeFields) => void): Promise<void> {
     try {
-      await this.#mark(batch);
+      await this.#write(batch, markMigrations);
     } catch {
       for (const [id, allocations] of groupBy(batch, ({ nodeId }) => nodeId)) {
-        await this.#mark(allocations).catch((error: unknown) => failed(error, { node_id: id }));
+        await this.#write(allocations, markMigrations).catch((error: unknown) => failed(error, { node_id: id }));
       }
     }
   }
 
-  async #mark(allocations: readonly Allocation[]): Promise<void> {
+  async #write(allocations: readonly Allocation[], change: typeof markMigrations): Promise<void> {
     const { state, clock, random } = this.#deps;
     await writeInBatches(
       allocations.map(({ id }) => id),
       async (ids, options) =>
-        (await state.transact((tx) => markMigrations(tx, ids, { nowMs: clock.now(), random }), options)).index,
+        (await state.transact((tx) => change(tx, ids, { nowMs: clock.now(), random }), options)).index,
     );
   }
+}
+
+interface WriteContext {
+  readonly nowMs: number;
+  readonly random: Random;
 }
 
 type NodeFields = { readonly node_id?: string };
@@ -212,29 +221,57 @@ const RETRY_MS = 5_000;
 const MAX_DELAY_MS = 60_000;
 
 /** Marks allocations of any number of draining nodes for migration, and creates the evaluations that move them. */
-function markMigrations(
-  tx: StateTransaction,
-  ids: readonly string[],
-  { nowMs, random }: { readonly nowMs: number; readonly random: Random },
-): void {
+function markMigrations(tx: StateTransaction, ids: readonly string[], { nowMs, random }: WriteContext): void {
   // Meanwhile the drain may have been canceled, an allocation may have failed, or an earlier leader may have written.
   const confirmed = confirmMigrations(tx, ids, nowMs);
   putDesiredAllocations(
     tx,
-    confirmed.map((allocation) => ({ ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs })),
+    confirmed.map(({ allocation, step }) =>
+      step === 'awaits successor'
+        ? { ...allocation, awaitsSuccessor: true }
+        : { ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs },
+    ),
   );
+  const stopping = confirmed.filter(({ step }) => step !== 'awaits successor').map(({ allocation }) => allocation);
+  for (const allocations of groupByJob(stopping))
+    recordUnhealthy(tx, nodeIdsOf(allocations), jobKeyOf(allocations[0]), nowMs);
+  for (const { allocation, step } of confirmed)
+    if (step === 'stops first') recordEvent(tx, allocation.nodeId, stopFirstEvent(allocation), nowMs);
+  evaluateDrained(
+    tx,
+    confirmed.map(({ allocation }) => allocation),
+    { nowMs, random },
+  );
+}
+
+/** Takes back the successors of allocations whose drain has been canceled. */
+function releaseAllocations(tx: StateTransaction, ids: readonly string[], context: WriteContext): void {
+  const released: Allocation[] = [];
+  for (const id of ids) {
+    const allocation = tx.get(ALLOCATIONS, id);
+    if (allocation === undefined || !isReleased(tx, allocation)) continue;
+    putDesiredAllocations(tx, releaseWrites(tx, allocation, context.nowMs));
+    released.push(allocation);
+  }
+  evaluateDrained(tx, released, context);
+}
+
+function evaluateDrained(tx: StateTransaction, changed: readonly Allocation[], { nowMs, random }: WriteContext): void {
   const evaluations: Evaluation[] = [];
-  for (const allocations of groupByJob(confirmed)) {
+  for (const allocations of groupByJob(changed)) {
     const [{ namespace, jobId, jobType }] = allocations;
     const job = { namespace, id: jobId };
-    const nodeIds = [...new Set(allocations.map(({ nodeId }) => nodeId))];
-    recordUnhealthy(tx, nodeIds, job, nowMs);
+    const nodeIds = nodeIdsOf(allocations);
     // One evaluation moves all marked allocations of a job, but those of system jobs each concern one node.
     const causes = jobType === 'system' || jobType === 'sysbatch' ? nodeIds : nodeIds.slice(0, 1);
     for (const id of causes) evaluations.push(evaluationFor(tx, { id }, job, { trigger: 'node-drain', nowMs, random }));
   }
   putEvaluations(tx, evaluations);
 }
+
+const nodeIdsOf = (allocations: readonly Allocation[]): readonly string[] => [
+  ...new Set(allocations.map(({ nodeId }) => nodeId)),
+];
 
 const groupByJob = (allocations: readonly Allocation[]): readonly Some<Allocation>[] => [
   ...groupBy(allocations, ({ namespace, jobId }) => jobKey({ namespace, id: jobId })).values(),
@@ -247,10 +284,11 @@ function recordUnhealthy(tx: StateTransaction, nodeIds: readonly string[], job: 
   );
   for (const nodeId of nodeIds) {
     const unhealthy = allUnhealthy.find((each) => each.nodeId !== nodeId);
-    const node = tx.get(NODES, nodeId);
-    if (node === undefined || unhealthy === undefined) continue;
-    const message = `Drain continues although allocation ${unhealthy.id.slice(0, 8)} (${unhealthy.name}) is unhealthy`;
-    if (node.events.at(-1)?.message !== message)
-      putNode(node, { message, subsystem: 'Drain', details: { unhealthy_alloc: unhealthy.id } }, { tx, nowMs });
+    if (unhealthy !== undefined) recordEvent(tx, nodeId, continuationEvent(unhealthy), nowMs);
   }
+}
+
+function recordEvent(tx: StateTransaction, nodeId: string, event: NodeEventInput, nowMs: number): void {
+  const node = tx.get(NODES, nodeId);
+  if (node !== undefined && node.events.at(-1)?.message !== event.message) putNode(node, event, { tx, nowMs });
 }

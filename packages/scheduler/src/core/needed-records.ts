@@ -59,7 +59,10 @@ function displacedOf(job: Job, lookup: CoreLookup): readonly Allocation[] {
     const own = byGroup.get(name) ?? [];
     const present = own.filter(
       (each) =>
-        !isTerminalAllocation(each) && each.clientStatus !== 'unknown' && each.deploymentStatus?.canary !== true,
+        !isTerminalAllocation(each) &&
+        each.clientStatus !== 'unknown' &&
+        each.deploymentStatus?.canary !== true &&
+        each.awaitsSuccessor !== true,
     );
     return present.length < count ? new ReplacementHistory(own).displaced(job) : [];
   });

@@ -76,9 +76,10 @@ export class GenericAttempt implements TentativeAttempt {
     // Whether an allocation stays does not depend on plans that may fail.
     if (unwritten !== undefined) context.countUnwritten(unwritten);
     const canaries = wanted.filter(({ isCanary }) => isCanary);
-    for (const each of wanted) if (each.isCanary !== true) this.#place(each, job);
+    for (const each of wanted) if (each.isCanary !== true && each.beside === undefined) this.#place(each, job);
     if (canaries.length > 0) this.#supersede(canaries, job);
     for (const each of canaries) this.#place(each, job);
+    for (const each of wanted) this.#placeSuccessor(each, job);
     // These come last, because an update may have stopped them.
     for (const each of notes) if (each.clientStatus !== 'unknown' && !context.isStopped(each)) context.place(each);
     if (this.#failures.size === 0) books.endDeployments(success);
@@ -140,6 +141,15 @@ export class GenericAttempt implements TentativeAttempt {
     };
     this.added.push(placed);
     this.books.place(placed);
+  }
+
+  #placeSuccessor(wanted: Wanted, current: Job): void {
+    const { group, name, beside, isOptional, version } = wanted;
+    // An update may have stopped it.
+    if (beside === undefined || this.books.context.isStopped(beside)) return;
+    const fits = (): boolean => this.books.stack(version?.job ?? current).select(group, { name }).node !== undefined;
+    if (isOptional !== true || (!this.#failedSearches.has(group) && fits())) this.#place(wanted, current);
+    else this.#lacksRoom = true;
   }
 
   /** Another allocation may fit in the place of its predecessor, so that the update need not wait for this one. */

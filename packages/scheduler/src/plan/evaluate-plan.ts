@@ -14,6 +14,7 @@ import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { ingressProblem } from './ingress-problem.js';
 import { latePlacements } from './late-placements.js';
+import { withMarkOf } from './plan-writes.js';
 import { volumeConflicts } from './volume-conflicts.js';
 
 /** The part of a plan that can be committed, and why the rest was rejected. */
@@ -187,7 +188,10 @@ function duplicateAllocations(
   const changed = new Set([...stopped.map(({ allocationId }) => allocationId), ...placed.map(({ id }) => id)]);
   const { known, live } = splitAllocations(state.allocationsOfJob(job.namespace, job.id), changed);
   const names = new Set(live.filter((each) => !changed.has(each.id) && isPresent(each)).map(slotOf));
-  for (const each of placed) if (known.has(each.id) && isPresent(each)) names.add(slotOf(each));
+  for (const each of placed) {
+    const before = known.get(each.id);
+    if (before !== undefined && isPresent(withMarkOf(before, each))) names.add(slotOf(each));
+  }
   const duplicates = new Map<string, string>();
   for (const each of placed) {
     if (known.has(each.id)) continue;
@@ -197,9 +201,9 @@ function duplicateAllocations(
   return duplicates;
 }
 
-/** Whether the allocation is live and its node is connected. */
+/** Whether the allocation is live, its node is connected, and it does not offer its name to a successor. */
 const isPresent = (allocation: Allocation): boolean =>
-  !isTerminalAllocation(allocation) && allocation.clientStatus !== 'unknown';
+  !isTerminalAllocation(allocation) && allocation.clientStatus !== 'unknown' && allocation.awaitsSuccessor !== true;
 
 /**
  * Key that live allocations must not share: the name, and for system jobs the node as well. A canary has the name of an

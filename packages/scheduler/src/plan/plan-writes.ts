@@ -6,6 +6,7 @@ import {
   type Plan,
   type PlanResult,
 } from '@steppe/domain';
+import { successorsOf } from '@steppe/domain/internal';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
@@ -27,7 +28,12 @@ export function planWrites(
   const current = (allocationId: string): Allocation | undefined => written.get(allocationId) ?? known(allocationId);
   for (const stop of Object.values(nodeUpdate).flat()) {
     const allocation = current(stop.allocationId);
-    if (allocation !== undefined) written.set(allocation.id, { ...stopped(allocation, stop), modifyTimeMs: nowMs });
+    if (allocation === undefined) continue;
+    const successors = allocation.awaitsSuccessor
+      ? successorsOf(allocation, state.allocationsOfJob(namespace, id))
+      : [];
+    const nextAllocation = successors[0]?.id ?? allocation.nextAllocation;
+    written.set(allocation.id, { ...stopped(allocation, stop), nextAllocation, modifyTimeMs: nowMs });
   }
   const job = state.job(namespace, id);
   /** The job may have been stopped, purged, or purged and registered again since it was planned. */
@@ -69,13 +75,20 @@ function stopped(allocation: Allocation, stop: AllocationStop): Allocation {
   };
 }
 
+/** Only the drainer decides whether an allocation awaits a successor, and it may have done so since the plan was made. */
+export function withMarkOf({ awaitsSuccessor }: Allocation, placed: Allocation): Allocation {
+  if (placed.awaitsSuccessor === awaitsSuccessor) return placed;
+  const { awaitsSuccessor: _, ...unmarked } = placed;
+  return awaitsSuccessor === true ? { ...unmarked, awaitsSuccessor } : unmarked;
+}
+
 /** Updates an allocation but keeps the client state that its node reported, unless the node has disconnected. */
 function updated(before: Allocation, placed: Allocation): Allocation {
   const { deploymentStatus, desiredTransition } = before;
   const isSameDeployment = placed.deploymentId === before.deploymentId;
   const goesAway = placed.clientStatus === 'unknown' && !isClientTerminal(before);
   return {
-    ...placed,
+    ...withMarkOf(before, placed),
     ...((before.csiClaims ?? placed.csiClaims) && { csiClaims: before.csiClaims }),
     clientStatus: goesAway ? 'unknown' : before.clientStatus,
     allocStates: goesAway ? placed.allocStates : before.allocStates,

@@ -5,6 +5,7 @@ import { placements } from './placements.js';
 import { endOf, type AllocationChanges, type GroupInput } from './reconciliation.js';
 import { withoutReturned } from './same-names.js';
 import { classifyAllocations, type ClassifiedAllocations } from './classify-allocations.js';
+import { outgoingOf, outgoingStops, wantedSuccessors } from './successors.js';
 import { withoutSurplus } from './surplus.js';
 import { versionChanges, withOwnNames } from './version-changes.js';
 
@@ -23,7 +24,11 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   if (count === 0 && !isWaiting) return stopAll(input);
   const split = splitCanaries(input);
   const canaries = withoutExtraCanaries(classifyAllocations(split.canaries, input), input);
-  const others = classifyAllocations(split.others, input);
+  const outgoing = outgoingOf(split.others);
+  const others = classifyAllocations(
+    split.others.filter((each) => !outgoing.has(each)),
+    input,
+  );
   const single = withoutReturned(others.kept, input);
   const migrating = others.leaving.filter(({ reason }) => reason === 'migrates').length;
   const fill = (room: number) => {
@@ -39,6 +44,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
   const away = awayAllocations(others.away, names, input);
   const replaced = new Set(wanted.map(({ previous }) => previous));
   const staying = new Set([...kept, ...canaries.kept].filter((each) => !replaced.has(each)));
+  const holders = kept.filter((each) => staying.has(each));
   const delayed = [...others.delayed, ...canaries.delayed].filter(({ allocation }) => staying.has(allocation));
   // Otherwise they would be rescheduled whenever the count is raised again.
   const dropped = others.leaving
@@ -52,7 +58,11 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
     ...surplus,
     ...away.stops,
     ...dropped,
+    ...outgoingStops(outgoing, { names, staying: holders }, input),
   ];
+  const successors = wantedSuccessors({ staying: holders, inPlace: versions.inPlace }, input)
+    // The canary may need the only room, and its deployment must not look blocked for that.
+    .map((each) => ({ ...each, isOptional: isCanarying(progress) }));
   // A plan writes each allocation at most once.
   const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace]);
   return {
@@ -64,7 +74,7 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
       ...away.notes,
       ...delayNotes(delayed, input),
     ],
-    wanted,
+    wanted: [...wanted, ...successors],
     progress,
     isDone: isDone && delayed.length === 0,
   };

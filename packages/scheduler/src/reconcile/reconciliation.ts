@@ -35,6 +35,10 @@ export interface Wanted {
   readonly isReschedule: boolean;
   /** Whether it is a canary, which runs alongside the allocations of the old version. */
   readonly isCanary?: boolean;
+  /** The allocation that runs on until this one is healthy. */
+  readonly beside?: Allocation;
+  /** Whether it is simply left out if it finds no node. */
+  readonly isOptional?: boolean;
   /** The version of the job that is placed; default: the current one. */
   readonly version?: PlacedVersion;
   /** Later updates of the group, of which one takes its turn if it finds no node. */

@@ -1,4 +1,10 @@
-import { isClientTerminal, isServerTerminal, STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import {
+  isClientTerminal,
+  isServerTerminal,
+  isTerminalAllocation,
+  STORED_ALLOCATION_WIRE,
+  type Allocation,
+} from '@steppe/domain';
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
@@ -33,5 +39,6 @@ export const ALLOCATIONS = defineTable<Allocation>({
       values: (row) =>
         row.deploymentStatus?.healthy === false && !isServerTerminal(row) ? row.deploymentId : undefined,
     },
+    awaitsSuccessor: { values: (row) => (row.awaitsSuccessor && !isTerminalAllocation(row) ? 'true' : undefined) },
   },
 });
