@@ -1,7 +1,7 @@
 import { totalsOf, type Affinity, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
 import { assignCores, NO_CORES, reservedBy } from '../rank/assign-cores.js';
 import { assignPorts, NO_PORTS } from '../rank/assign-ports.js';
-import { affinitiesOf, ownScores, type OwnScores } from '../rank/node-scores.js';
+import { affinitiesOf, keepsApart, ownScores, type OwnScores } from '../rank/node-scores.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';
 import { spreadValues, type SpreadValues } from '../rank/spread-score.js';
 import { capacityOf, exceededLimit, type Usage } from '../resources/node-fit.js';
@@ -30,6 +30,7 @@ interface GroupAsk {
   /** Resources that one allocation needs, without the cores that it reserves, which differ between nodes. */
   readonly usage: Usage;
   readonly affinities: readonly Affinity[];
+  readonly isKeptApart: boolean;
 }
 
 interface NodeScorerDeps {
@@ -63,9 +64,9 @@ export class NodeScorer {
     const dimension = exceededLimit(node, used, capacity);
     if (dimension !== undefined) return dimension;
     const use = { used, capacity, collisions: proposed.own.get(group.name) ?? 0 };
-    const { affinities } = this.#ask(group);
+    const { affinities, isKeptApart } = this.#ask(group);
     const ruleScores = this.#verdicts?.scores(node, group);
-    const wanted = { count: group.count ?? 1, affinities, isPenalized, antiAffinity, ruleScores };
+    const wanted = { count: group.count ?? 1, affinities, isPenalized, antiAffinity, isKeptApart, ruleScores };
     const { scores, sum, counted } = ownScores(node, use, this.#context, wanted);
     return { node, ports, cores, scores, sum, counted, spreadValues: spreadValues(node, this.#job, group) };
   }
@@ -84,7 +85,7 @@ export class NodeScorer {
     if (ask === undefined) {
       const nothing = { ports: NO_PORTS, cores: NO_CORES };
       const usage = { ...totalsOf(resourcesOf(group, nothing, this.#context.state.configuration)), allocations: 1 };
-      ask = { usage, affinities: affinitiesOf(this.#job, group) };
+      ask = { usage, affinities: affinitiesOf(this.#job, group), isKeptApart: keepsApart(this.#job, group) };
       this.#asks.set(group, ask);
     }
     return ask;

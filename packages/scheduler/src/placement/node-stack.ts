@@ -6,7 +6,7 @@ import type { FullNode } from '../causes/shortages.js';
 import { Feasibility, type ClassFindings } from '../feasibility/feasibility.js';
 import { claimRules, type ClaimRules } from '../feasibility/volumes.js';
 import { LimitSelector } from '../rank/limit-selector.js';
-import { affinitiesOf, meanScore } from '../rank/node-scores.js';
+import { affinitiesOf, keepsApart, meanScore } from '../rank/node-scores.js';
 import { LazyShuffle, type EvaluationRandom } from '../rank/seeded-order.js';
 import { SpreadScore } from '../rank/spread-score.js';
 import type { GuardedRule } from '../rules/guarded-rule.js';
@@ -265,7 +265,9 @@ export class NodeStack {
     const known = this.#known;
     known.prepare(group, this.#context.changedNodes);
     known.forget(penaltyNodes);
-    const choice = new LimitSelector<number>({ limit: this.#limit(group), threshold: 0, maxSkipped: MAX_SKIPPED });
+    // The nodes that a group has already must not fill its sample.
+    const maxSkipped = MAX_SKIPPED + (keepsApart(this.#job, group) ? (group.count ?? 1) : 0);
+    const choice = new LimitSelector<number>({ limit: this.#limit(group), threshold: 0, maxSkipped });
     for (let seen = 0; seen < length && !choice.isOver; seen += 1) {
       const at = this.#offset;
       this.#offset = (at + 1) % length;

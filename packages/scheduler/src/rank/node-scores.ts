@@ -1,4 +1,5 @@
 import type { Affinity, Job, Node, TaskGroup } from '@steppe/domain';
+import { prefersDifferentNodes } from '@steppe/domain/apps/internal';
 import { meets } from '../feasibility/condition.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import type { Capacity } from '../resources/node-fit.js';
@@ -13,6 +14,8 @@ export interface ScoreOptions {
   readonly isPenalized: boolean;
   /** Whether allocations of a group avoid sharing a node. */
   readonly antiAffinity: boolean;
+  /** Whether that outweighs the fit. */
+  readonly isKeptApart?: boolean;
   readonly ruleScores?: RuleScores | undefined;
 }
 
@@ -34,7 +37,7 @@ export interface OwnScores {
 
 /** Scores a node by its fit, and by all other criteria except spreads. Scores that are 0 do not count, but fit does. */
 export function ownScores(node: Node, use: NodeUse, context: PlacementContext, options: ScoreOptions): OwnScores {
-  const { count, affinities, isPenalized, antiAffinity, ruleScores } = options;
+  const { count, affinities, isPenalized, antiAffinity, isKeptApart = false, ruleScores } = options;
   const isSpread = context.state.configuration.algorithm === 'spread';
   const fit = (isSpread ? spreadFit : binpackFit)(use.used, use.capacity) / MAX_FIT_SCORE;
   const scores: Record<string, number> = { binpack: fit };
@@ -46,9 +49,13 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
     if (score !== 0) counted += 1;
   };
   if (antiAffinity) {
-    add('job-anti-affinity', use.collisions === 0 ? 0 : -(use.collisions + 1) / Math.max(1, count));
+    // Fits differ by at most 1, so whole points let the node with the fewest collisions win.
+    const weight = isKeptApart ? use.collisions : (use.collisions + 1) / Math.max(1, count);
+    add('job-anti-affinity', use.collisions === 0 ? 0 : -weight);
   }
-  add('node-reschedule-penalty', isPenalized ? -1 : 0);
+  // This must outweigh all collisions, or an allocation would keep returning to a broken node.
+  const penalty = isKeptApart ? 2 * count : 1;
+  add('node-reschedule-penalty', isPenalized ? -penalty : 0);
   add('node-affinity', affinityScore(node, affinities, context));
   if (ruleScores !== undefined) for (const [name, score] of ruleScores) add(name, score);
   return { scores, sum, counted };
@@ -57,6 +64,11 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
 /** The mean of a node's own scores and its spread score. */
 export const meanScore = (sum: number, counted: number, spread: number): number =>
   spread === 0 ? sum / counted : (sum + spread) / (counted + 1);
+
+/** Whether a group takes the nodes with the fewest of its allocations. Its own affinities and spreads decide instead. */
+export const keepsApart = (job: Job, group: TaskGroup): boolean =>
+  prefersDifferentNodes(job, group) &&
+  affinitiesOf(job, group).length + job.spreads.length + group.spreads.length === 0;
 
 export function affinitiesOf(job: Job, group: TaskGroup): readonly Affinity[] {
   return [...job.affinities, ...group.affinities, ...group.tasks.flatMap(({ affinities }) => affinities)];
