@@ -6,7 +6,7 @@ test('a drain names the ingress and each running app with a volume, once', async
     ID: 'shop',
     Type: 'service',
     Meta: { steppe_deploy: 'true' },
-    TaskGroups: [{ Volumes: { data: { Type: 'host' } } }],
+    TaskGroups: [{ Name: 'web', Volumes: { data: { Type: 'host' } } }],
   };
   const all = [
     { JobID: 'shop' },
@@ -15,7 +15,7 @@ test('a drain names the ingress and each running app with a volume, once', async
     { JobID: 'ended', ClientStatus: 'complete' },
     { JobID: 'steppe-ingress', Job: { ...Job, TaskGroups: [{}] } },
     { JobID: 'steppe-ingress', Namespace: 'steppe-ingress' },
-  ].map((each) => ({ Namespace: 'a', DesiredStatus: 'run', ClientStatus: 'running', Job, ...each }));
+  ].map((each) => ({ Namespace: 'a', TaskGroup: 'web', DesiredStatus: 'run', ClientStatus: 'running', Job, ...each }));
   expect(await readDrainWarnings({ get: async () => all } as never, 'n')).toEqual([
     expect.stringContaining('the app "shop"'),
     expect.stringContaining('the ingress'),

@@ -1,20 +1,90 @@
-import { isAppService, isIngress, marksOf } from '#app-marks';
+import { isAppService, isIngress, marksOf, startsReplacementFirst } from '#app-marks';
 import type { ApiClient } from '../api-client.js';
+import type { Allocation, Job, TaskGroup } from '../generated/paths.js';
+import { isLive, OtherNodes } from './other-nodes.js';
 
-/** What a drain of a node would stop, and no other node can take over, as far as the token can see. */
-export async function readDrainWarnings(client: Pick<ApiClient, 'get'>, id: string): Promise<readonly string[]> {
-  const live = ((await client.get('/v1/node/{id}/allocations', { id })) ?? []).filter(
-    ({ DesiredStatus, ClientStatus }) => DesiredStatus === 'run' && ['pending', 'running'].includes(ClientStatus),
-  );
-  const warnings = live.flatMap(({ Namespace, JobID, Job }) => {
-    if (isIngress(Namespace, JobID))
-      return 'The drain stops the ingress, and with it all domains and private addresses. Move it first with `steppe ingress enable -node=NODE`, in a namespace that it serves.';
-    const hasVolume = Job?.TaskGroups?.some(({ Volumes }) =>
-      Object.values(Volumes ?? {}).some(({ Type }) => Type === 'host'),
-    );
-    return Job && isAppService(marksOf(Job)) && hasVolume === true
-      ? `The drain stops the app "${JobID}" in the namespace "${Namespace}". Its volume is on this node, so it is down until the node is eligible again.`
-      : [];
-  });
-  return [...new Set(warnings)];
+const INGRESS_WARNING =
+  'The drain stops the ingress, and with it all domains and private addresses. Move it first with `steppe ingress enable -node=NODE`, in a namespace that it serves.';
+
+interface Drain {
+  readonly client: Pick<ApiClient, 'get'>;
+  readonly others: OtherNodes;
+  readonly isForced: boolean;
 }
+
+/** One of the allocations of a group on the drained node. */
+interface Drained {
+  readonly allocation: Allocation;
+  readonly job: Job;
+  readonly group: TaskGroup;
+}
+
+/** What a drain of a node would take down, as far as the token can see. Only a failure to list its allocations rejects. */
+export async function readDrainWarnings(
+  client: Pick<ApiClient, 'get'>,
+  id: string,
+  { isForced = false }: { readonly isForced?: boolean } = {},
+): Promise<readonly string[]> {
+  const live = ((await client.get('/v1/node/{id}/allocations', { id })) ?? []).filter(isLive);
+  const groups = new Map(live.map((each) => [JSON.stringify([each.Namespace, each.JobID, each.TaskGroup]), each]));
+  const drain = { client, others: new OtherNodes(client, id), isForced };
+  const warnings = new Set<string>();
+  for (const allocation of groups.values()) {
+    const warning = await warningOf(allocation, drain).catch(() => undefined);
+    if (warning !== undefined) warnings.add(warning);
+  }
+  return [...warnings];
+}
+
+async function warningOf(allocation: Allocation, drain: Drain): Promise<string | undefined> {
+  const { Namespace, JobID, Job: job } = allocation;
+  if (isIngress(Namespace, JobID)) return INGRESS_WARNING;
+  const group = job?.TaskGroups?.find(({ Name }) => Name === allocation.TaskGroup);
+  if (job?.Type !== 'service' || group === undefined) return undefined;
+  return (isAppService(marksOf(job)) ? appWarning : jobWarning)({ allocation, job, group }, drain);
+}
+
+const hostVolumesOf = ({ Volumes }: TaskGroup) => Object.values(Volumes ?? {}).filter(({ Type }) => Type === 'host');
+
+async function jobWarning({ allocation, job, group }: Drained, { others }: Drain): Promise<string | undefined> {
+  const volumes = hostVolumesOf(group);
+  const index = allocation.Name.slice(allocation.Name.lastIndexOf('['));
+  const sources = volumes.map(({ Source, PerAlloc }) => (PerAlloc ? Source + index : Source));
+  if (volumes.length === 0 || (!volumes.some(({ Sticky }) => Sticky) && (await others.haveVolumes(job, sources))))
+    return undefined;
+  return `The drain stops the group "${group.Name}" of the job "${job.ID}" in the namespace "${allocation.Namespace}". Its host volume is on this node, so it cannot move, and waits until the node is eligible again.`;
+}
+
+async function appWarning(drained: Drained, drain: Drain): Promise<string | undefined> {
+  const { allocation, job, group } = drained;
+  const app = `the app "${job.ID}" in the namespace "${allocation.Namespace}"`;
+  if (hostVolumesOf(group).length > 0)
+    return `The drain stops ${app}. Its volume is on this node, so it is down until the node is eligible again.`;
+  const reason = await outageOf(drained, drain);
+  return reason && `The drain stops ${group.Name === 'web' ? '' : `the process "${group.Name}" of `}${app}. ${reason}`;
+}
+
+/** Why no instance of a process will run for a while; `undefined` if one always does. */
+async function outageOf({ allocation, job, group }: Drained, drain: Drain): Promise<string | undefined> {
+  const all = await drain.client.get('/v1/job/{id}/allocations', { id: job.ID, namespace: allocation.Namespace });
+  const instances = (all ?? []).filter(
+    (each) => each.TaskGroup === group.Name && isLive(each) && each.DeploymentStatus?.Canary !== true,
+  );
+  const here = instances.filter(({ NodeID }) => NodeID === allocation.NodeID);
+  const runsElsewhere = instances.some((each) => !here.includes(each) && each.ClientStatus === 'running');
+  if (here.length === 0 || runsElsewhere) return undefined;
+  if (!(await drain.others.reserve(allocation, job, group)))
+    return 'No other node has room for it, so it is down until one has, or this node is eligible again.';
+  if (drain.isForced) return 'A forced drain does not wait, so it is down until a replacement has started.';
+  // Several instances move one at a time.
+  if ((group.Count ?? 1) > 1 || startsFirst(job, group)) return undefined;
+  return 'It has one instance and no canary, so it is down until its replacement has started.';
+}
+
+const startsFirst = (job: Job, { Update, Volumes, EphemeralDisk, Disconnect }: TaskGroup): boolean =>
+  startsReplacementFirst(marksOf(job), {
+    update: { canary: Update?.Canary ?? 0, maxParallel: Update?.MaxParallel ?? 0 },
+    volumes: Volumes ?? {},
+    ephemeralDisk: { sticky: EphemeralDisk?.Sticky === true, migrate: EphemeralDisk?.Migrate === true },
+    disconnect: Disconnect ?? undefined,
+  });

@@ -127,8 +127,14 @@ describe('node drain', () => {
     },
   );
 
-  test('warns once of an unhealthy replacement', async () => {
-    const Events = [{ Subsystem: 'Drain', Message: 'Drain waits', Details: { unhealthy_alloc: 'a' } }];
+  test('says once why it waits, and what it costs', async () => {
+    const Events = [
+      { Message: 'An earlier drain waits', Details: { unhealthy_alloc: 'a' } },
+      { Message: 'Node drain strategy set' },
+      { Message: 'Drain keeps instances', Details: { waits_for: 'replacements' } },
+      { Message: 'Drain stops', Details: { unreplaced_alloc: 'a' } },
+      { Message: 'Drain waits', Details: { unhealthy_alloc: 'a' } },
+    ].map((event) => ({ Subsystem: 'Drain', ...event }));
     const { run } = await start({
       [DRAIN]: { NodeModifyIndex: 9 },
       [`GET /v1/node/${NODE_ID}`]: changing([
@@ -138,7 +144,9 @@ describe('node drain', () => {
       [`GET /v1/node/${NODE_ID}/allocations`]: ({ query }) =>
         query['index'] === undefined ? { index: 20, body: [] } : new Promise(() => undefined),
     });
-    expect((await run('node drain', ['-enable', NODE_ID])).error).toBe('Warning: Drain waits\n');
+    const { out, error } = await run('node drain', ['-enable', NODE_ID]);
+    expect(error).toBe('Warning: Drain stops\nWarning: Drain waits\n');
+    expect(out).toContain('\nDrain keeps instances\n');
   });
 
   test('-monitor does not change the node', async () => {

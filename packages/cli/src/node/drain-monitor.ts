@@ -1,4 +1,4 @@
-import type { Allocation, ApiClient } from '@steppe/api';
+import type { Allocation, ApiClient, NodeEvent } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isClientTerminal } from '../alloc/alloc-state.js';
@@ -20,6 +20,8 @@ export class DrainMonitor {
   #outcome: DrainOutcome | undefined;
   /** Last reported state of each allocation. */
   readonly #allocs = new Map<string, Allocation>();
+  /** The messages of the node's events that have been handled. */
+  readonly #told = new Set<string>();
   /** Whether allocations still have to stop; `true` until the allocations have been read. */
   #hasStoppingAllocs = true;
 
@@ -46,19 +48,26 @@ export class DrainMonitor {
   async #followNode(controller: AbortController): Promise<void> {
     const { nodeId } = this.#options;
     const nodes = this.#client.watch('/v1/node/{id}', { id: nodeId }, controller);
-    let told = '';
     for await (const node of nodes) {
-      const { Subsystem, Message = '', Details } = node.Events?.at(-1) ?? {};
-      if (Subsystem === 'Drain' && Details?.['unhealthy_alloc'] !== undefined && Message !== told) {
-        told = Message;
-        this.#io.writeError(`Warning: ${oneLine(Message)}\n`);
-      }
+      const events = node.Events ?? [];
+      // Those before belong to earlier drains.
+      const start = events.findLastIndex(({ Message }) => Message === 'Node drain strategy set');
+      for (const event of events.slice(start + 1)) this.#tell(event);
       if (node.Drain) continue;
       this.#outcome = node.LastDrain?.Status === 'canceled' ? 'canceled' : 'complete';
       this.#io.writeOut(`Node ${goQuote(nodeId)} drain ${this.#outcome}\n`);
       break;
     }
     this.#endIfStopped(controller);
+  }
+
+  /** Says once why the drain waits, or what it costs. */
+  #tell({ Subsystem, Message, Details }: NodeEvent): void {
+    if (Subsystem !== 'Drain' || this.#told.has(Message)) return;
+    this.#told.add(Message);
+    if (Details?.['waits_for'] !== undefined) this.#io.writeOut(`${oneLine(Message)}\n`);
+    else if ((Details?.['unhealthy_alloc'] ?? Details?.['unreplaced_alloc']) !== undefined)
+      this.#io.writeError(`Warning: ${oneLine(Message)}\n`);
   }
 
   async #followAllocs(controller: AbortController): Promise<void> {

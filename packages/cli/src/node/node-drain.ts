@@ -39,7 +39,9 @@ export const nodeDrain = defineCommand({
     const client = createCommandClient({ flags, io });
     const id = await resolveChosenNode(client, flags, args);
     // A drain may be urgent, so it does not depend on this read.
-    const warnings = isEnabling ? await readDrainWarnings(client, id).catch(() => []) : [];
+    const warnings = isEnabling
+      ? await readDrainWarnings(client, id, { isForced: flags.force === true }).catch(() => [])
+      : [];
     for (const text of warnings) io.writeError(`Warning: ${oneLine(text)}\n`);
     const isAsked = isEnabling && flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
     if (isAsked && !(await confirm(io, `Are you sure you want to enable drain mode for node ${goQuote(id)}?`)))

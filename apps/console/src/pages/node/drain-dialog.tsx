@@ -30,7 +30,15 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
   const [message, setMessage] = useState(node.Drain ? drainMessage(node) : '');
   useEffect(() => dialog.current?.showModal(), []);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
-  useEffect(() => void readDrainWarnings(client, node.ID).then(setWarnings, () => undefined), [node.ID]);
+  const isForced = kind === 'force';
+  useEffect(() => {
+    let isCurrent = true;
+    void readDrainWarnings(client, node.ID, { isForced }).then(
+      (found) => isCurrent && setWarnings(found),
+      () => undefined,
+    );
+    return () => void (isCurrent = false);
+  }, [node.ID, isForced]);
   const count = Number(minutes);
   const isValid = kind !== 'timed' || (count > 0 && count <= MAX_MINUTES);
   const drain = async (): Promise<string> => {
@@ -108,7 +116,7 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
         <button type="button" onClick={() => dialog.current?.close()}>
           Cancel
         </button>
-        <Action run={drain} kind={kind === 'force' ? 'destructive' : 'primary'} isDisabled={!isValid}>
+        <Action run={drain} kind={isForced ? 'destructive' : 'primary'} isDisabled={!isValid}>
           {title}
         </Action>
       </div>
