@@ -17,6 +17,8 @@ type Signs<Row> = readonly (readonly [branch: string, shows: (row: Row, state: S
 const OF_ALLOCATIONS: Signs<Allocation> = [
   ['allocation preempted', ({ desiredStatus }) => desiredStatus === 'evict'],
   ['allocation migrated', ({ desiredDescription }) => desiredDescription.includes('migrated')],
+  ['instance stopped for its successor', (each) => each.awaitsSuccessor === true && each.nextAllocation !== ''],
+  ['successor taken back', ({ desiredDescription }) => desiredDescription.includes('drain was canceled')],
   ['allocation updated in place', ({ desiredDescription }) => desiredDescription.includes('in-place')],
   ['duplicate stopped after a reconnect', ({ desiredDescription }) => desiredDescription.includes('reconnect')],
   ['canary disconnected', (each) => isCanary(each) && each.clientStatus === 'unknown'],

@@ -1,4 +1,5 @@
 import { SeededRandom } from '@steppe/runtime/simulation';
+import { withApp } from './app-inputs.js';
 import { AFFINITY_NAMES, CONDITION_NAMES } from './conditions.js';
 import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
 import type { History, Step } from './history.js';
@@ -57,7 +58,15 @@ const USUAL_FEATURES = [
 
 type Feature = (typeof USUAL_FEATURES)[number];
 
-export const FEATURES = [...USUAL_FEATURES, ...RARE_FEATURES, 'ingress', 'waiting-group', 'bursts', 'safeguards'];
+export const FEATURES = [
+  ...USUAL_FEATURES,
+  ...RARE_FEATURES,
+  'ingress',
+  'waiting-group',
+  'bursts',
+  'app',
+  'safeguards',
+];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
 const THEMES: readonly (readonly Feature[])[] = [
@@ -90,6 +99,7 @@ const ADDITIONS = [
   { feature: 'ingress', divisor: 11, remainder: 3, add: withIngress },
   { feature: 'waiting-group', divisor: 13, remainder: 5, add: withWaitingGroup },
   { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
+  { feature: 'app', divisor: 19, remainder: 15, add: withApp },
   {
     feature: 'safeguards',
     divisor: 5,

@@ -14,6 +14,8 @@ const flag = v.exactOptional(v.boolean());
 export const JOB_FILE = v.strictObject({
   type: v.exactOptional(v.picklist(['service', 'batch', 'system', 'sysbatch'])),
   count: amount,
+  /** Has the mark of `steppe deploy`. */
+  isApp: flag,
   twoGroups: flag,
   /** The count of the second group, which then waits for the canaries of the first. */
   waitingCount: amount,
@@ -168,6 +170,7 @@ export function jobOf(id: string, file: JobFile): Job {
     Namespace: keyOf(id).namespace,
     Name: id,
     Type: type,
+    ...(file.isApp && { Meta: { steppe_deploy: 'true' } }),
     Priority: file.priority,
     Datacenters: [file.datacenter ?? '*'],
     NodePool: file.pool,

@@ -105,6 +105,32 @@ export const holdsSlot = ({ desiredStatus, clientStatus, jobType, nextAllocation
   (clientStatus !== 'complete' || jobType === 'batch' || jobType === 'sysbatch') &&
   (nextAllocation === '' || clientStatus !== 'failed' || jobType === 'service' || jobType === 'batch');
 
+export const isApp = ({ meta }: Job): boolean => meta['steppe_deploy'] === 'true';
+
+/** The allocations that have taken the slot of one that a drain keeps running. */
+export const successorsOf = (state: StateReader, old: Allocation): readonly Allocation[] =>
+  allocationsOf(state, old.jobId).filter(
+    (each) =>
+      old.awaitsSuccessor === true &&
+      each.name === old.name &&
+      each.createIndex > old.createIndex &&
+      each.jobModifyIndex >= old.jobModifyIndex &&
+      holdsSlot(each) &&
+      !isCanary(each),
+  );
+
+/** Whether an allocation no longer counts towards its group, because it has a successor. */
+export const isOutgoing = (state: StateReader, old: Allocation): boolean =>
+  old.awaitsSuccessor === true && successorsOf(state, old).length > 0;
+
+/** The allocation that runs on beside a new one. */
+export const awaitedBy = (state: StateReader, placed: Allocation): Allocation | undefined =>
+  placed.previousAllocation === '' && !isCanary(placed)
+    ? allocationsOf(state, placed.jobId).find(
+        (each) => each.awaitsSuccessor && isLive(each) && each.name === placed.name,
+      )
+    : undefined;
+
 /** `Infinity` unless it is unknown. */
 export const unknownSinceMs = ({ clientStatus, allocStates }: Allocation): number =>
   clientStatus === 'unknown' ? (allocStates.findLast(({ value }) => value === 'unknown')?.timeMs ?? 0) : Infinity;

@@ -18,6 +18,7 @@ import {
   groupIn,
   hasEnded,
   isActive,
+  isApp,
   isCanary,
   isLive,
   isParent,
@@ -149,7 +150,8 @@ function decides({ state, ledger }: View, allocation: Allocation, atMs: number):
   if (!group?.count) return 'no';
   if (clientStatus === 'failed' && desiredStatus === 'run') return 'yes';
   const own = allocationsOf(state, job.id, group.name).filter((each) => !isCanary(each));
-  const isShort = own.filter((each) => isLive(each) && each.clientStatus !== 'unknown').length < group.count;
+  const isShort =
+    own.filter((each) => isLive(each) && each.clientStatus !== 'unknown' && !each.awaitsSuccessor).length < group.count;
   const isDisplaced =
     hasGone(allocation) || desiredStatus === 'run' || /is lost|being migrated/.test(desiredDescription);
   if (!isShort || !isDisplaced || isCanary(allocation) || (!isLast && allocation.allocStates.length === 0)) return 'no';
@@ -201,7 +203,7 @@ export function checkCollected(view: View, cutoffMs: number): void {
   }
   for (const job of jobsIn(state)) {
     const hasClaims = job.parentId === '' && [...state.rows(VOLUME_CLAIMS)].some(({ jobId }) => jobId === job.id);
-    if (!isOver(job) || hasClaims || ledger.tags.has(job.id) || isParent(job)) continue;
+    if (!isOver(job) || hasClaims || ledger.tags.has(job.id) || isParent(job) || isApp(job)) continue;
     const own = allocationsOf(state, job.id);
     const evaluations = state.rows(EVALUATIONS).filter(({ jobId }) => jobId === job.id);
     const isBusy = !own.every(hasEnded) || evaluations.some(({ status }) => status === 'pending');

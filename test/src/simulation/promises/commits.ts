@@ -28,6 +28,7 @@ import { checkPlacement } from './placements.js';
 import { checkSlot } from './restarts.js';
 import { isOpen, specOf } from './room.js';
 import { checkStatus } from './statuses.js';
+import { checkAwaiting } from './successors.js';
 import { checkUnblocked, recordRoom } from './waiting.js';
 
 export function checkCommit(view: View, { mutations }: Commit, before: StateSnapshot): void {
@@ -60,6 +61,7 @@ export function checkCommit(view: View, { mutations }: Commit, before: StateSnap
     if (old !== undefined) checkStatus(view, before, allocation);
     if (old !== undefined) allocationChanged(view, old, allocation);
     if (allocation.desiredTransition?.migrate && !old?.desiredTransition?.migrate) checkMark(view, allocation, before);
+    if (allocation.awaitsSuccessor && !old?.awaitsSuccessor) checkAwaiting(view, allocation, before);
     recordMember(view, allocation);
     ledger.placed.add(versionKey(allocation));
   }

@@ -12,6 +12,7 @@ import {
   isCanary,
   isHealthy,
   isLive,
+  isOutgoing,
   isRunning,
   label,
   waitsForCanaries,
@@ -133,7 +134,7 @@ function hasRoom(subject: Group): boolean {
 function countGaps(subject: Group): readonly Reason[] {
   const { view, job, group, hold } = subject;
   const { count = 1 } = group;
-  const allocations = subject.allocations.filter((each) => !isCanary(each));
+  const allocations = subject.allocations.filter((each) => !isCanary(each) && !isOutgoing(view.state, each));
   const running = allocations.filter(isRunning);
   const names = new Set(allocations.filter((each) => isDone(subject, each)).map(({ name }) => name));
   const done = Math.max(names.size, running.length);
@@ -179,7 +180,7 @@ function versionGaps(subject: Group): readonly Reason[] {
   const { view, job, group, hold } = subject;
   return subject.allocations.flatMap((old): Reason | readonly Reason[] => {
     const node = view.state.get(NODES, old.nodeId);
-    if (!isRunning(old) || isCurrent(old, job) || node === undefined) return [];
+    if (!isRunning(old) || isCurrent(old, job) || isOutgoing(view.state, old) || node === undefined) return [];
     // An ineligible node takes no new version of a system job.
     if (isOnEveryNode(job) && !isOpen(node) && isAllowedOn(node, subject)) return [];
     if (hold !== undefined) return hold;

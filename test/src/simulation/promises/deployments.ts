@@ -9,6 +9,7 @@ import {
   groupIn,
   holdsSlot,
   isActive,
+  isApp,
   isCanary,
   isHealthy,
   isLive,
@@ -363,7 +364,8 @@ export function checkVersions({ state, ledger }: View, job: Job): void {
   const wrong = versions.find((each) => each.stable !== ledger.stable.has(versionKey(each)));
   expectThat(wrong === undefined, 'a version is stable once it is deployed', `${job.id} v${wrong?.version}`);
   const untagged = versions.filter(({ versionTag }) => versionTag === undefined).length;
-  const isKept = versions.length >= Math.min(6, job.version + 1) && untagged <= 6;
+  // An app also keeps the versions of its releases.
+  const isKept = versions.length >= Math.min(6, job.version + 1) && (untagged <= 6 || isApp(job));
   expectThat(isKept, 'six versions are kept', `${job.id} has ${versions.length}`);
   expectThat(!ledger.tags.has(job.id) || versions.some((each) => each.versionTag), 'a tagged version is kept', job.id);
 }

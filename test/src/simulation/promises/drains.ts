@@ -12,17 +12,20 @@ import {
   groupIn,
   hasEnded,
   isCanary,
+  isHealthy,
   isLive,
   isRestarting,
   isRunning,
   jobIn,
   label,
   mustLeave,
+  successorsOf,
 } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { checkPluginDrain } from './csi-volumes.js';
 import { expectThat, type View } from './ledger.js';
 import { specOf } from './room.js';
+import { isAwaiting } from './successors.js';
 
 /** How long a drain past its deadline still waits for volumes, and for disks. */
 const VOLUME_GRACE_MS = 2 * MINUTE;
@@ -57,7 +60,7 @@ const isAbsent = (node: Node | undefined): boolean =>
 function budgetOf(view: View, allocation: Allocation, atMs: number): number {
   const { migrate, count = 1 } = groupIn(jobIn(view.state, allocation.jobId), allocation.taskGroup) ?? {};
   const pool = allocationsOf(view.state, allocation.jobId, allocation.taskGroup).filter(
-    (each) => isLive(each) && isCanary(each) === isCanary(allocation),
+    (each) => isLive(each) && isCanary(each) === isCanary(allocation) && !isAwaiting(view.state, each),
   );
   return (
     pool.filter((each) => serves(view, each, atMs)).length -
@@ -73,6 +76,7 @@ export function checkPace(view: View, marked: Allocation, before: StateSnapshot)
   const old = before.get(ALLOCATIONS, marked.id) as Allocation;
   const isUseful = (each: Allocation): boolean => isRunning(each) || isRestarting(each);
   if (job?.type !== 'service' || job.stop || !groupIn(job, marked.taskGroup) || ![old, marked].every(isUseful)) return;
+  if ([before, state].some((each) => successorsOf(each, marked).some(isHealthy))) return;
   const earlier = { ...view, state: before };
   const together = allocationsOf(before, job.id, marked.taskGroup).filter(
     (each) =>
@@ -196,6 +200,7 @@ export function checkDrainGoesOn(view: View, node: Node, pastMs: number): void {
       continue;
     }
     expectThat(deadlineOf(node) > pastMs, 'a drain keeps its deadline', label(each));
+    if (isAwaiting(view.state, each)) continue;
     const isIdle = each.clientStatus !== 'running' && each.deploymentStatus?.healthy !== true;
     const mayMove =
       each.jobType === 'system'

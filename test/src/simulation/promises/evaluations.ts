@@ -78,10 +78,10 @@ export function checkTrigger(view: View, evaluation: Evaluation, before: StateSn
             .map((each) => state.get(ALLOCATIONS, each.preemptedByAllocation ?? '')?.evalId),
         ).size,
     'node-drain': () => {
-      const marked = own.filter(
-        (now) => before.get(ALLOCATIONS, now.id)?.desiredTransition?.migrate !== now.desiredTransition?.migrate,
-      );
-
+      const marked = own.filter((now) => {
+        const { desiredTransition, awaitsSuccessor } = before.get(ALLOCATIONS, now.id) ?? {};
+        return desiredTransition?.migrate !== now.desiredTransition?.migrate || awaitsSuccessor !== now.awaitsSuccessor;
+      });
       const nodes = new Set(marked.map((each) => each.nodeId));
       return nodes.has(nodeId) && (isOnEveryNode(evaluation) || created.length === 1);
     },

@@ -9,6 +9,7 @@ import { checkDrained, checkPace, checkPluginMark, checkWarning } from './drains
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
 import { DRAINED } from './logs.js';
 import { specOf } from './room.js';
+import { checkStartedFirst } from './successors.js';
 
 export function checkNodeChange(view: View, old: Node, node: Node): void {
   const { state, ledger, region } = view;
@@ -93,6 +94,7 @@ export function checkMark(view: View, marked: Allocation, before: View['state'])
   checkWarning(view, marked, before);
   if (marked.jobId === PLUGIN) return checkPluginMark(view, draining.at(-1) as Node, before);
   if (draining.some((node) => deadlineOf(node) <= region.nowMs)) return;
+  checkStartedFirst(view, marked, before);
   checkPace(view, marked, before);
   const type = jobIn(state, marked.jobId)?.type ?? marked.jobType;
   expectThat(type === 'service' || type === 'system', 'a drain lets batch work finish', label(marked));

@@ -6,6 +6,7 @@ import { isOnEveryNode, STATIC_PORT } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
+  awaitedBy,
   configurationOf,
   deploymentOf,
   groupIn,
@@ -194,6 +195,7 @@ function checkName(view: View, placed: Allocation): void {
       slotKey(other) === slotKey(placed) &&
       isCanary(other) === isCanary(placed) &&
       !wasCanary(other) &&
+      other.awaitsSuccessor !== true &&
       !(mayReplace(other) && other.allocStates.some(({ value }) => value === 'unknown')),
   );
   if (twin !== undefined) throw new Violation('no name is held twice', `${label(placed)} and ${label(twin)}`);
@@ -205,7 +207,7 @@ function checkRejection(view: View, placed: Allocation): void {
   const rejectedAtMs = ledger.rejectedAtMs.get(versionKey(placed)) ?? Infinity;
   const { job, group } = specOf(view, placed);
   if (region.nowMs - rejectedAtMs < PLAN_AGE_MS || group.update?.maxParallel === 0) return;
-  const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  const previous = state.get(ALLOCATIONS, placed.previousAllocation) ?? awaitedBy(state, placed);
   if (previous?.jobModifyIndex === placed.jobModifyIndex && !isCanary(placed)) return;
   const begunMs = deploymentOf(state, job)?.createTimeMs ?? job.submitTimeMs;
   const hadSlot = (ledger.stoppedAtMs.get(placed.previousAllocation) ?? Infinity) > begunMs + PLAN_AGE_MS;

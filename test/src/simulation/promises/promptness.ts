@@ -15,6 +15,7 @@ import {
   isCanary,
   isHealthy,
   isLive,
+  isOutgoing,
   isParent,
   isRunning,
   jobIn,
@@ -35,6 +36,7 @@ import { checkPolicies, checkSummary } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
 import { checkSlotsFreed } from './restarts.js';
 import { hasStickyVolume, nodesWithRoom, specOf, type Spec } from './room.js';
+import { checkWaits } from './successors.js';
 
 export function checkPromptness(view: View): void {
   const { state, region } = view;
@@ -107,6 +109,7 @@ function checkNode(view: View, node: Node, pastMs: number): void {
     expectThat(!isSettled || each.followupEvalId === '', 'a running allocation has no follow-up', label(each));
   }
   for (const each of present) if (node.status === 'ready' && isRunning(each)) checkFailedTwin(view, each);
+  checkWaits(view, node);
   if (node.drain !== undefined) checkDrainGoesOn(view, node, pastMs);
 }
 
@@ -162,7 +165,7 @@ function checkDeployment(view: View, deployment: Deployment, pastMs: number): vo
   expectThat(!promotesItself || !isPromotable(state, deployment), 'healthy canaries are promoted automatically', jobId);
   for (const group of job.taskGroups) {
     if (!(group.name in taskGroups) || awaitsPromotion(state, job, group.name) || hasVolumes({ job, group })) continue;
-    const own = allocationsOf(state, jobId, group.name).filter(holdsSlot);
+    const own = allocationsOf(state, jobId, group.name).filter((each) => holdsSlot(each) && !isOutgoing(state, each));
     const unproven = own.filter((each) => each.deploymentId === id && each.deploymentStatus?.healthy !== true);
     if (!own.every(isRunning) || unproven.some((each) => each.deploymentStatus?.healthy === false)) continue;
     if (unproven.length >= (group.update?.maxParallel ?? 0) || own.length < (group.count ?? 1)) continue;

@@ -82,6 +82,7 @@ export function checkSummary({ state }: View, job: Job): void {
       .filter(holdsSlot)
       .every((each) => current.includes(each) && isRunning(each) && !each.deploymentStatus?.canary);
     const isCut = own.some((each) => each.clientStatus === 'lost' || each.desiredDescription.includes('tainted'));
+    if (own.some((each) => each.awaitsSuccessor && isLive(each))) continue;
     if (!isPlain || isCut || deployment?.taskGroups[name]?.desiredCanaries || awaitsPromotion(state, job, name))
       continue;
     expectThat(Queued === count - current.length, 'the summary is true', detail);

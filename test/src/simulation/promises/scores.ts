@@ -7,8 +7,10 @@ import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
   allocationsOn,
+  awaitedBy,
   configurationOf,
   hasEnded,
+  isApp,
   isCanary,
   isLive,
   isRunning,
@@ -34,6 +36,7 @@ type Scores = Readonly<Record<string, number>>;
 
 const isClose = (a: number, b: number): boolean => Math.abs(a - b) < 1e-6;
 const sum = (values: readonly number[]): number => values.reduce((a, b) => a + b, 0);
+const isKeptApart = ({ job, group }: Spec): boolean => isApp(job) && (group.count ?? 1) > 1;
 
 export function checkScores(decision: Decision, placed: Allocation): void {
   const { state, added, stops, evicted } = decision;
@@ -59,7 +62,8 @@ export function checkScores(decision: Decision, placed: Allocation): void {
     detail,
   );
   // Only for new slots is the order within a plan known.
-  const isPlain = evicted.size === 0 && (added.length === 1 || added.every((each) => each.previousAllocation === ''));
+  const isNewSlot = (each: Allocation): boolean => each.previousAllocation === '' && !awaitedBy(state, each);
+  const isPlain = evicted.size === 0 && (added.length === 1 || added.every(isNewSlot));
   const isOrdered =
     isPlain && [...stops.keys()].every((id) => added.length === 1 || !isLive(state.get(ALLOCATIONS, id) as Allocation));
   const hasAllCanaries =
@@ -98,6 +102,7 @@ function preferences(decision: Decision, placed: Allocation, node: Node): Scores
   const matching = sum(affinities.map((each) => (meets(node, each) ? each.weight : 0)));
   const events = placed.rescheduleTracker?.events ?? [];
   const isRescheduled = events.at(-1)?.previousAllocId === placed.previousAllocation;
+  const penalty = isKeptApart({ job, group }) ? -2 * (group.count ?? 1) : -1;
   const failures = [
     ...events,
     ...(decision.state.get(ALLOCATIONS, placed.previousAllocation)?.rescheduleTracker?.events ?? []),
@@ -105,7 +110,7 @@ function preferences(decision: Decision, placed: Allocation, node: Node): Scores
   return {
     'node-affinity': matching / (sum(affinities.map(({ weight }) => Math.abs(weight))) || 1),
     'node-reschedule-penalty':
-      isRescheduled && failures.some(({ previousNodeId }) => previousNodeId === node.id) ? -1 : 0,
+      isRescheduled && failures.some(({ previousNodeId }) => previousNodeId === node.id) ? penalty : 0,
   };
 }
 
@@ -119,9 +124,12 @@ function loadScores(decision: Decision, { job, group }: Spec, node: Node, earlie
   const { cpu, memory } = capacityOf(node);
   const emptiness = (10 ** (1 - used.cpu / cpu) + 10 ** (1 - used.memory / memory) - 2) / 18;
   const siblings = present.filter((each) => isLive(each) && each.jobId === job.id && each.taskGroup === group.name);
+  const crowding = isKeptApart({ job, group })
+    ? siblings.length
+    : (siblings.length + 1) / Math.max(1, group.count ?? 1);
   return {
     binpack: configurationOf(decision.state).algorithm === 'spread' ? emptiness : 1 - emptiness,
-    'job-anti-affinity': siblings.length === 0 ? 0 : -(siblings.length + 1) / Math.max(1, group.count ?? 1),
+    'job-anti-affinity': siblings.length === 0 ? 0 : -crowding,
   };
 }
 
@@ -177,12 +185,28 @@ function evenScore(here: number, counts: readonly number[]): number {
   return least === most ? -1 : (here === least ? most - least : least - here) / least;
 }
 
+/** @param fitting - the ids of the nodes with room */
+function checkApart({ state, stops }: Decision, placed: Allocation, fitting: readonly string[]): void {
+  const live = allocationsOf(state, placed.jobId, placed.taskGroup).filter(
+    (each) => isLive(each) && !stops.has(each.id),
+  );
+  const countOn = (id: string): number => live.filter(({ nodeId }) => nodeId === id).length;
+  const emptier = fitting.find((id) => countOn(id) < countOn(placed.nodeId));
+  expectThat(
+    emptier === undefined,
+    'the instances of an app prefer different nodes',
+    `${label(placed)}, not ${emptier}`,
+  );
+}
+
 function checkSample(decision: Decision, placed: Allocation, compared: number): void {
   const spec = specOf(decision, placed);
   const { job, group } = spec;
   if (hasStickyVolume(group) || CSI_LABEL in group.volumes) return;
   const previous = decision.state.get(ALLOCATIONS, placed.previousAllocation);
   const fitting = nodesWithRoom(decision, spec, decision.stops.size > 0 ? previous : undefined).map(({ id }) => id);
+  if (isKeptApart(spec) && !placed.metrics?.scoreMetaData.some(({ scores }) => scores['node-reschedule-penalty']))
+    checkApart(decision, placed, fitting);
   const home = previous?.nodeId ?? '';
   if (group.ephemeralDisk?.sticky && fitting.includes(home)) return;
   const hasPreferences = [job, group].some(({ affinities, spreads }) => affinities.length + spreads.length > 0);

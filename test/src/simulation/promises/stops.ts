@@ -12,9 +12,11 @@ import {
   isCanary,
   isHealthy,
   isLive,
+  isOutgoing,
   isRunning,
   jobIn,
   label,
+  successorsOf,
   unknownSinceMs,
 } from '../rows.js';
 import { expectThat, PLAN_AGE_MS } from './ledger.js';
@@ -35,7 +37,8 @@ const REASONS: Readonly<Record<string, (stop: Stop) => boolean>> = {
   [NOT_NEEDED]: (stop) => (isOnEveryNode(stop.job) ? isExcluded(stop) : isSurplus(stop)),
   'alloc is being updated due to job update': cannotStay,
   'alloc is being migrated': (stop) =>
-    stop.stopped.desiredTransition?.migrate === true &&
+    (stop.stopped.desiredTransition?.migrate === true ||
+      (hasEnded(stop.stopped) && isOutgoing(stop.state, stop.stopped))) &&
     !(
       stop.job.type === 'batch' &&
       stop.stopped.nextAllocation === '' &&
@@ -96,7 +99,16 @@ function isExcluded(stop: Stop): boolean {
 
 function isSurplus(stop: Stop): boolean {
   const { state, stopped, job, group, stops } = stop;
-  const own = allocationsOf(state, job.id, group.name).filter((each) => isCanary(each) === isCanary(stopped));
+  // It goes with its slot, or with its version.
+  if (isOutgoing(state, stopped)) {
+    const staying = successorsOf(state, stopped).filter(({ id }) => !stops.has(id));
+    return (
+      staying.length === 0 || staying.some((each) => isHealthy(each) && each.jobModifyIndex > stopped.jobModifyIndex)
+    );
+  }
+  const own = allocationsOf(state, job.id, group.name).filter(
+    (each) => isCanary(each) === isCanary(stopped) && !isOutgoing(state, each),
+  );
   const left = own.filter((each) => holdsSlot(each) && stops.get(each.id) !== NOT_NEEDED);
   if (isCanary(stopped)) {
     const { status, taskGroups } = state.get(DEPLOYMENTS, stopped.deploymentId) ?? {};

@@ -4,6 +4,7 @@ import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,
+  awaitedBy,
   deploymentOf,
   groupIn,
   holdsSlot,
@@ -32,6 +33,11 @@ export function checkVersion(decision: Decision, placed: Allocation): void {
   const isCanarying = progress !== undefined && progress.desiredCanaries > 0 && !progress.promoted;
   const isHalted = isRolling && (deployment?.status === 'paused' || deployment?.status === 'failed');
   const previous = state.get(ALLOCATIONS, placed.previousAllocation);
+  const beside = awaitedBy(state, placed);
+  if (beside !== undefined) {
+    const updated = plan.nodeAllocation[beside.nodeId]?.find(({ id }) => id === beside.id) ?? beside;
+    return expectThat(placed.jobModifyIndex === updated.jobModifyIndex, 'a successor keeps its version', label(placed));
+  }
   if (isRolling && deployment !== undefined) checkHeld(decision, placed, deployment);
   if (placed.jobModifyIndex !== job.jobModifyIndex) {
     const waits = waitsForCanaries(groupIn(job, placed.taskGroup), deployment);
