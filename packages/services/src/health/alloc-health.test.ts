@@ -14,9 +14,9 @@ const JOB = `job "web" {
 const RUNNING = { state: 'running', failed: false, startedAtMs: 1 } as TaskState;
 
 /** An allocation that can move to another deployment, and remembers what its hook stores. */
-function watched(state = RUNNING) {
+function watched(state = RUNNING, file = JOB) {
   const clock = new SimClock();
-  const example = exampleAllocation('a', JOB, {});
+  const example = exampleAllocation('a', file, {});
   let deploymentId = 'd1';
   let stored: unknown;
   const allocation: AllocHookContext = {
@@ -85,4 +85,20 @@ test('restarts of the allocation do not postpone its deadline', async () => {
     await clock.advance(120_000);
   }
   expect(hook.report?.()).toMatchObject({ health: { isHealthy: false } });
+});
+
+test.each([
+  ['an app has its own deadline', 'steppe_deploy = "true"', undefined],
+  ['a plain job has that of migrate', '', false],
+])('outside of a deployment, %s', async (_, meta, isHealthy) => {
+  const file = JOB.replace('group', `meta { ${meta} }\ngroup`).replace(
+    'min_healthy_time = "2s"',
+    'healthy_deadline = "8m"',
+  );
+  const { clock, attach, moveTo } = watched({ ...RUNNING, state: 'pending' }, file);
+  moveTo('');
+  const hook = attach();
+  await hook.prepare?.();
+  await clock.advance(6 * 60_000);
+  expect(hook.report?.().health?.isHealthy).toBe(isHealthy);
 });

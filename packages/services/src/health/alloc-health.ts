@@ -8,6 +8,7 @@ import {
   type TaskHookContext,
 } from '@steppe/client';
 import type { AllocReport, TaskState } from '@steppe/domain';
+import { isAppService } from '@steppe/domain/apps/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { formatDurationMs } from '@steppe/values/internal';
@@ -56,11 +57,17 @@ export class AllocHealth implements AllocationHook {
 
 /** The health rules of a group; `undefined` if its health is set externally. */
 function rulesOf(allocation: AllocHookContext): HealthRules | undefined {
-  const { allocation: current, group } = allocation.current();
+  const { allocation: current, job, group } = allocation.current();
   const strategy = current.deploymentId === '' ? group.migrate : group.update;
   const { healthCheck = 'checks', minHealthyTimeMs = 10_000, healthyDeadlineMs = 300_000 } = strategy ?? {};
   if (healthCheck === 'manual') return undefined;
-  return { minHealthyTimeMs, healthyDeadlineMs, withChecks: healthCheck !== 'task_states' };
+  // An app may take as long to start in a drain as in a deployment.
+  const ofAppMs = isAppService(job) ? (group.update?.healthyDeadlineMs ?? 0) : 0;
+  return {
+    minHealthyTimeMs,
+    healthyDeadlineMs: Math.max(healthyDeadlineMs, ofAppMs),
+    withChecks: healthCheck !== 'task_states',
+  };
 }
 
 class WatchedHealth implements AttachedHook {
