@@ -21,6 +21,7 @@ interface Instance {
 const OTHER_NODE = 'client-2';
 /** Longer than an instance may fail before it is restarted. */
 const SLOW_MS = 40_000;
+const OFF_MS = 10_000;
 const STARVED_SECONDS = 30;
 
 export const MISHAPS = {
@@ -62,9 +63,12 @@ export const MISHAPS = {
     mayCost: true,
     strike: async (app) => {
       const host = app.cluster.hosts.all.find(({ name }) => name === OTHER_NODE);
+      // A machine that is off refuses no connection.
+      await app.cluster.reader.on(OTHER_NODE, 'ip link set eth0 down');
       await host?.powerOff();
+      await pause(OFF_MS);
       await host?.powerOn();
-      await app.cluster.reader.on(OTHER_NODE, 'systemctl boot');
+      await app.cluster.reader.on(OTHER_NODE, 'ip link set eth0 up; ip route add default dev eth0; steppe start');
       await eventually(async () => {
         const all = await app.listAddresses();
         assert.equal(all.length, 2);
@@ -76,13 +80,14 @@ export const MISHAPS = {
     mayCost: true,
     strike: (app) =>
       app.withoutRestarts(async () => {
+        const address = (await app.listAddresses()).find((each) => each.startsWith(ADDRESSES[OTHER_NODE]));
         // The instance shares one core with busy loops that outweigh it.
         await app.cluster.reader.on(
           OTHER_NODE,
-          `env true; pids=$(pgrep -f 'server\\.js$'); cores=$(grep Cpus_allowed_list /proc/self/status | cut -f2); core=\${cores%%[-,]*}
-          for pid in $pids; do taskset -apc $core $pid; done
+          `env true; pid=$(ss -Hltnp 'sport = :${address?.split(':')[1]}' | grep -oP 'pid=\\K\\d+')
+          cores=$(grep Cpus_allowed_list /proc/self/status | cut -f2); core=\${cores%%[-,]*}; taskset -apc $core $pid
           for n in $(seq 8); do timeout ${STARVED_SECONDS} taskset -c $core nice -n -15 sh -c 'while :; do :; done' & done; wait
-          for pid in $pids; do taskset -apc $cores $pid; done`,
+          taskset -apc $cores $pid`,
         );
       }),
   },
