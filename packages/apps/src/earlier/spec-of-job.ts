@@ -1,17 +1,15 @@
 import type { Job, TaskGroup } from '@steppe/api';
-import { APP_META, restartsUnhealthy } from '@steppe/domain/apps/internal';
+import { APP_META } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsInTags } from '@steppe/domain/internal';
-import * as v from 'valibot';
 import { isSticky, withoutRouteTags } from '../ingress/routes.js';
 import { splitStored } from '../jobs/task-env.js';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Process } from '../record/app-spec.js';
 import { taskOf } from '../record/deployed-job.js';
 import { rightsOf } from '../record/job-rights.js';
-import { CHECK_TIMEOUT_MS, STOP_TIMEOUT_MS } from '../record/settings.js';
+import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { rulesInMark } from './build-rules.js';
-import { withTimeouts } from './cron-timeouts.js';
 
 const SHARED_ENV = /^(?:NODE_ENV|HOME|PATH|STEPPE_APP_LINKS|npm_package_\w+)$/;
 const NS_PER_MS = 1e6;
@@ -24,8 +22,6 @@ export function specOfJob(job: Job): AppSpec {
   const processes = groups.map(processOf);
   const web = groups.find(({ Name }) => Name === 'web');
   const tags = web?.Services?.[0]?.Tags ?? [];
-  const check = web?.Services?.[0]?.Checks?.[0];
-  const checkTimeoutMs = (check?.Timeout ?? 0) / NS_PER_MS || CHECK_TIMEOUT_MS;
   const [kernel, arch, libc, abi] = ['kernel.name', 'cpu.arch', 'driver.node.libc', 'driver.node.modules'].map(
     (name) => job.Constraints?.find(({ LTarget }) => LTarget === `\${attr.${name}}`)?.RTarget,
   );
@@ -53,23 +49,18 @@ export function specOfJob(job: Job): AppSpec {
     settings: {
       port: web?.Networks?.[0]?.ReservedPorts?.[0]?.Value ?? 0,
       tags: withoutRouteTags(tags),
-      checkPath: check?.Path ?? '',
+      checkPath: web?.Services?.[0]?.Checks?.[0]?.Path ?? '',
       healthyDeadlineMs: (groups[0]?.Update?.HealthyDeadline ?? 0) / NS_PER_MS || 60_000,
       heartbeat: processes[0]?.heartbeat ?? '10s',
       hasCanary: web?.Update?.Canary !== 0,
       workersWait: groups.some(({ Meta }) => Meta?.[APP_META.updateAfter] !== undefined),
       ...(isSticky(tags) && { sticky: true }),
-      ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
-      ...(restartsUnhealthy({ meta: web?.Meta ?? {} }) && { restartUnhealthy: true }),
       // The helper is always a program, so the first task may not have the app's setting.
       run: ['function', 'program'].find((run) => processes.some((each) => each.run === run)),
     },
     domains: domainsInTags(tags),
     processes,
-    cron: withTimeouts(
-      tryDecodeJson(CRON_TASKS, meta[APP_META.cron] ?? '{}') ?? {},
-      tryDecodeJson(v.record(v.string(), v.string()), meta[APP_META.cronTimeouts] ?? '{}'),
-    ),
+    cron: tryDecodeJson(CRON_TASKS, meta[APP_META.cron] ?? '{}') ?? {},
     entry: meta[APP_META.entry],
     nodeSetting: meta[APP_META.node],
     target: meta[APP_META.target],

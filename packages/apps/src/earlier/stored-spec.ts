@@ -3,18 +3,13 @@ import { BUILD_RULES } from '@steppe/domain/apps/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { APP_SPEC, type AppSpec } from '../record/app-spec.js';
-import { splitTimeouts, withTimeouts } from './cron-timeouts.js';
+import { splitTimeouts } from './later-settings.js';
 
-const STORED_SPEC = v.object({
-  ...APP_SPEC.entries,
-  isLegacy: v.boolean(),
-  rules: v.optional(v.number()),
-  cronTimeouts: v.optional(v.record(v.string(), v.string())),
-});
+const STORED_SPEC = v.object({ ...APP_SPEC.entries, isLegacy: v.boolean(), rules: v.optional(v.number()) });
 
 export const encodeSpec = ({ rules, ...spec }: AppSpec): v.InferOutput<typeof STORED_SPEC> => ({
   ...spec,
-  ...splitTimeouts(spec.cron),
+  cron: splitTimeouts(spec.cron).cron,
   isLegacy: rules === BUILD_RULES.legacy,
   ...(rules > BUILD_RULES.earlier && { rules }),
 });
@@ -23,10 +18,6 @@ export const encodeSpec = ({ rules, ...spec }: AppSpec): v.InferOutput<typeof ST
 export function decodeSpec(value: unknown): AppSpec | undefined {
   const stored = tryDecodeValue(STORED_SPEC, value);
   if (stored === undefined) return undefined;
-  const { isLegacy, rules = BUILD_RULES.earlier, cronTimeouts, ...spec } = stored;
-  return {
-    ...spec,
-    cron: withTimeouts(spec.cron, cronTimeouts),
-    rules: isLegacy ? BUILD_RULES.legacy : Math.max(rules, BUILD_RULES.earlier),
-  };
+  const { isLegacy, rules = BUILD_RULES.earlier, ...spec } = stored;
+  return { ...spec, rules: isLegacy ? BUILD_RULES.legacy : Math.max(rules, BUILD_RULES.earlier) };
 }

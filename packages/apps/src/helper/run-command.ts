@@ -1,4 +1,4 @@
-import { spawn } from 'node:child_process';
+import { spawn, type StdioOptions } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -6,6 +6,14 @@ import { parseStrings } from './json-strings.js';
 
 const MANAGERS = ['npm', 'npx', 'pnpm', 'yarn', 'bun', 'bunx'];
 const NOT_FOUND = 127;
+/** The pipe is beyond the descriptors that scripts use. */
+const STDIO: StdioOptions = [
+  'inherit',
+  'inherit',
+  'inherit',
+  ...Array.from({ length: 7 }, () => 'ignore' as const),
+  'pipe',
+];
 
 const quote = (word: string): string => `'${word.replaceAll("'", `'"'"'`)}'`;
 
@@ -15,10 +23,16 @@ export const runShell = (helper: string, text: string): Promise<number> => runPr
 export function runProgram(helper: string, program: string, args: readonly string[]): Promise<number> {
   const PATH = [createManagers(helper), process.env['PATH'], dirname(process.execPath)].join(':');
   // Signals go to the whole process group, and the program decides when to end.
-  for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT']) process.on(signal, () => undefined);
+  let isStopping = false;
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGQUIT'])
+    process.on(signal, () => (isStopping ||= signal === 'SIGTERM'));
   return new Promise((resolve) => {
-    spawn(program, args, { stdio: 'inherit', env: { ...process.env, PATH } })
-      .on('exit', (code, signal) => resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']))
+    const end = (code: number | null, signal: NodeJS.Signals | null): void =>
+      resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']);
+    // A shell ends at once on SIGTERM, but its commands need their time. The pipe closes when the last of them has ended.
+    spawn(program, args, { stdio: STDIO, env: { ...process.env, PATH } })
+      .on('exit', (code, signal) => (isStopping || signal === 'SIGTERM' ? undefined : end(code, signal)))
+      .on('close', end)
       .on('error', (error) => resolve(refuse(`Cannot run ${program}: ${error.message}`)));
   });
 }

@@ -3,7 +3,7 @@ import { JOB_WIRE } from '@steppe/domain';
 import { APP_META, variablePath } from '@steppe/domain/apps/internal';
 import { withImplicitConstraints } from '@steppe/domain/internal';
 import { rulesMark } from '../earlier/build-rules.js';
-import { splitTimeouts } from '../earlier/cron-timeouts.js';
+import { splitTimeouts } from '../earlier/later-settings.js';
 import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
 import { INGRESS } from '../ingress/ingress-settings.js';
 import { routeTags } from '../ingress/routes.js';

@@ -30,7 +30,7 @@ import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
 import { hashFiles, stageFiles } from './ship-files.js';
 import { describeOutsideLinks } from './site-links.js';
-import { findTargets, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
+import { findTargets, judgeRestarts, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
 /** What the steps of a build share. */
@@ -254,5 +254,6 @@ async function readTargets({ client, app, request, terms, warn }: Context): Prom
   const { isolation, run } = settingsOf(request.settings, app.spec);
   if (request.isOffline === true) return { isolation: isolation ?? 'sandbox', nodes: [] };
   const targets = await findTargets(client, isolation, terms, warn);
+  if (request.settings.restartUnhealthy === true) judgeRestarts(targets).forEach(warn);
   return run === undefined ? targets : withRunSetting(targets, terms);
 }

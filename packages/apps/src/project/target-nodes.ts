@@ -88,3 +88,15 @@ export function withRunSetting({ isolation, nodes }: Targets, { setting }: Terms
     `No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass ${setting('run', '')}.`,
   );
 }
+
+/** For the setting `restartUnhealthy`. */
+export function judgeRestarts({ nodes }: Targets): readonly string[] {
+  const unable = nodes.filter(({ Drivers }) => !Drivers['node']?.Attributes?.['driver.node.restart_unhealthy']);
+  const names = unable
+    .slice(0, MAX_NAMED)
+    .map(({ Name }) => Name)
+    .join(', ');
+  return names === ''
+    ? []
+    : [`nodes restart unhealthy instances only with Steppe 0.6.0, so upgrade those such as ${names}`];
+}

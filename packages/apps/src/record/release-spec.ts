@@ -1,4 +1,5 @@
 import type { App, Job } from '@steppe/api';
+import { withLaterSettings } from '../earlier/later-settings.js';
 import { specOfJob } from '../earlier/spec-of-job.js';
 import { decodeSpec } from '../earlier/stored-spec.js';
 import type { AppSpec } from './app-spec.js';
@@ -7,7 +8,7 @@ import { rightsOf } from './job-rights.js';
 
 /** The specification of a version of the service, with the counts that it has. */
 export function specOf(record: App, job: Job): AppSpec {
-  const spec = decodeSpec(releaseAt(record, job.Version)?.Spec) ?? specOfJob(job);
+  const spec = withLaterSettings(decodeSpec(releaseAt(record, job.Version)?.Spec) ?? specOfJob(job), job);
   const processes = spec.processes.flatMap((process) => {
     const group = job.TaskGroups?.find(({ Name }) => Name === process.name);
     return group === undefined ? [] : { ...process, count: group.Count ?? 1 };

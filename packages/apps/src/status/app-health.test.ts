@@ -31,6 +31,12 @@ test.each<[string, object, object, RegExp]>([
     /^healthy$/,
   ],
   ['a failing cron task', cron(), { 'shop/cron-sums': FAILING }, /^degraded,.*sums is failing: why$/],
+  [
+    'a cron task that took too long',
+    cron(),
+    { 'shop/cron-sums': { ...FAILING, Reason: 'exceeded max_run_duration' } },
+    /^degraded,.*its "timeout"$/,
+  ],
   ['a paused cron task', cron({ Paused: true }), {}, /^degraded,.*paused/],
   ['a refused cron task', cron({ Problem: 'why' }), {}, /^degraded,.*why$/],
   ['a stop', { ...cron({ Paused: true }), Stopped: true }, {}, /^stopped$/],

@@ -1,5 +1,6 @@
 import type { App, JobHealth } from '@steppe/api';
 import { cronId, stepId } from '@steppe/domain/apps/internal';
+import { TIME_LIMIT } from '@steppe/domain/internal';
 
 export interface AppProblem {
   readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron' | 'domain';
@@ -13,6 +14,10 @@ export interface AppHealth {
 }
 
 const LONG_STEP_MS = 3_600_000;
+
+/** @param setting - the one for its time limit */
+const reasonOf = ({ Reason }: JobHealth, setting: string): string =>
+  Reason.includes(TIME_LIMIT) ? `It was stopped, because it took longer than its "${setting}"` : Reason;
 
 const needsAttention = (health: JobHealth | undefined): health is JobHealth =>
   ['degraded', 'failing', 'blocked'].includes(health?.Status ?? '');
@@ -37,7 +42,7 @@ export function judgeApp(
   else if (!isTold && newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
   // A later release outdates the failure.
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
-    add('release-step', `The pre-deploy step is ${step.Status}: ${step.Reason}`);
+    add('release-step', `The pre-deploy step is ${step.Status}: ${reasonOf(step, 'releaseTimeout')}`);
   if (step?.JobStatus === 'running' && Date.now() - (step.SubmitTime ?? Infinity) / 1e6 > LONG_STEP_MS)
     add(
       'release-step',
@@ -47,7 +52,8 @@ export function judgeApp(
     const health = jobs.get(cronId(name, Name));
     if (Problem !== '') add('cron', `The cron task ${Name} does not follow the release: ${Problem}`);
     if (Paused) add('cron', `The cron task ${Name} is paused. \`steppe app start\` resumes it`);
-    else if (needsAttention(health)) add('cron', `The cron task ${Name} is ${health.Status}: ${health.Reason}`);
+    else if (needsAttention(health))
+      add('cron', `The cron task ${Name} is ${health.Status}: ${reasonOf(health, 'timeout')}`);
   }
   if (Stopped || newest === undefined) return { Health: Stopped ? 'stopped' : 'undeployed', Problems };
   // An app with nothing but cron tasks has a service without instances.

@@ -1,6 +1,7 @@
 import type { AllocationListStub, ApiClient, App, AppRelease, JobHealth } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { CRON_PREFIX, cronId, STEP_PART, stepId } from '@steppe/domain/apps/internal';
+import { TIME_LIMIT } from '@steppe/domain/internal';
 import { listAddresses } from '../apply/await-rollout.js';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
@@ -117,5 +118,7 @@ const drainsOf = (instances: Allocs): readonly AppProblem[] =>
 
 function lastRun(runs: Allocs, process: string): Run | null {
   const [last] = runs.filter((each) => processOf(each) === process).toSorted((a, b) => b.CreateIndex - a.CreateIndex);
-  return last === undefined ? null : { AllocID: last.ID, Status: last.ClientStatus, Time: last.CreateTime };
+  if (last === undefined) return null;
+  const Status = last.ClientDescription.includes(TIME_LIMIT) ? 'failed' : last.ClientStatus;
+  return { AllocID: last.ID, Status, Time: last.CreateTime };
 }

@@ -9,6 +9,7 @@ export const appRevert = defineCommand({
   flags: {
     ...CHANGE_FLAGS,
     'keep-values': { kind: 'bool', usage: 'return only to the code, and keep the present values and counts' },
+    yes: { kind: 'bool', usage: 'do not ask before values change' },
   },
   takes: '[<version or tag>]',
   help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. In a terminal, it asks before it changes values. It runs no pre-deploy step, and undoes no migration.',

@@ -18,7 +18,7 @@ export const CHANGE_FLAGS = {
 } as const satisfies FlagTable;
 
 interface Context {
-  readonly flags: FlagValues<typeof CHANGE_FLAGS>;
+  readonly flags: FlagValues<typeof CHANGE_FLAGS> & { readonly yes?: boolean | undefined };
   readonly io: CliIo;
 }
 
@@ -47,8 +47,8 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
     io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
     return 0;
   }
-  if (question !== undefined && io.isTerminal && io.isInputTerminal === true && !(await confirm(io, question)))
-    return 1;
+  const mayAsk = flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
+  if (question !== undefined && mayAsk && !(await confirm(io, question))) return 1;
   const interrupt = new AbortController();
   let stopListening: (() => void) | undefined;
   let isSubmitted = false;

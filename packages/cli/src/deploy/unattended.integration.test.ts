@@ -13,8 +13,9 @@ test('a new app restarts unhealthy instances, and the choice lasts', async () =>
   );
   await shop.write({ 'server.js': '// 2' }).succeed('deploy');
   expect(restarts(shop)).toBe(false);
-  await shop.configure({ restartUnhealthy: true }).succeed('deploy');
-  expect(restarts(shop)).toBe(true);
+  expect((await shop.configure({ restartUnhealthy: true }).succeed('deploy')).error).toContain('so upgrade those');
+  await shop.node.register({ 'driver.node.restart_unhealthy': '1' });
+  expect([(await shop.succeed('deploy')).error.includes('upgrade'), restarts(shop)]).toEqual([false, true]);
 });
 
 test('a job file of the user gets those restarts only on request', async () => {
@@ -23,7 +24,7 @@ test('a job file of the user gets those restarts only on request', async () => {
   expect((await shop.succeed('deploy -output -restart-unhealthy')).out).toContain('steppe_restart_unhealthy');
 });
 
-test('the time limits reach their jobs, and outlast an edit of the job and a change of values', async () => {
+test('the time limits reach their jobs, and outlast a change by an earlier command line', async () => {
   const cron = { sums: { ...CRON.cron.sums, timeout: '10m' } };
   const shop = await Shop.deployed({ cron, release: 'migrate', releaseTimeout: '90s', checkTimeout: '5s' });
   const limits = () => ['cron-sums', 'release'].map((part) => shop.group(`shop/${part}`).MaxRunDuration);
@@ -32,7 +33,11 @@ test('the time limits reach their jobs, and outlast an edit of the job and a cha
   expect((await shop.record()).Releases[0]?.Spec).toHaveProperty('cron', CRON.cron);
   expect(shop.job().Meta?.['steppe_deploy_cron']).toBe(JSON.stringify(CRON.cron));
   await shop.succeed('app env set A=1');
-  await shop.touch();
+  const { settings, ...spec } = (await shop.record()).Releases[0]!.Spec!;
+  await shop.forge({
+    ...spec,
+    settings: { ...(settings as object), checkTimeoutMs: undefined, restartUnhealthy: undefined },
+  });
   await shop.succeed('app env set A=2');
   expect(limits()[0]).toBe(600 * SECOND);
   await shop.configure({ ...CRON, release: 'migrate' }).succeed('deploy');
@@ -46,6 +51,12 @@ test.each([
   [{ cron: { a: { ...CRON.cron.sums, timeout: 60 } } }, 'steppe.cron.a.timeout must be a duration'],
 ])('%j is refused', async (settings, text) => {
   expect(await (await Shop.create(settings)).run('deploy')).toMatchObject(refusal(text));
+});
+
+test('a time limit without a pre-deploy step gets a warning', async () => {
+  expect((await (await Shop.create({ releaseTimeout: '1m' })).succeed('deploy -dry-run')).error).toContain(
+    'has no effect',
+  );
 });
 
 test('a run that makes its task skip others degrades the app until it ends', async () => {

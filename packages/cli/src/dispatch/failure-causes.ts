@@ -82,6 +82,8 @@ export class FailureCauses {
 
   record(exchange: Exchange): void {
     const { request, response, failure } = exchange;
+    // The command has outlasted an outage.
+    if (response !== undefined && this.#reportedAdvice === this.#failure?.advice) this.#reportedAdvice = undefined;
     if (failure !== undefined) this.#failure = failure;
     else if (response?.status === 403) {
       if (ACL_CODES.test(response.header('x-steppe-error') ?? '')) this.#denial = exchange;

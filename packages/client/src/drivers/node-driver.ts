@@ -109,6 +109,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         'driver.node.isolation': modes.join(','),
         // Earlier releases refuse the setting.
         'driver.node.run': RUN_MODES.join(','),
+        // Earlier releases ignore the setting of apps.
+        'driver.node.restart_unhealthy': '1',
         ...(modes.includes('sandbox') && { 'driver.node.executable': '1' }),
       },
       detected: true,

@@ -4,8 +4,8 @@ import type { TaskEvent } from './task-state.js';
 export const CHECK_FAILING = 'Check Failing';
 export const CHECK_PASSING = 'Check Passing';
 
-/** The result of a check of an app that passes, but only after its timeout. */
-export const SLOW_RESULT = 'it succeeds only after its timeout';
+/** The result of a check of an app that has passed, and since then only timed out. */
+export const SLOW_RESULT = 'it is slower than checkTimeout';
 
 /** A failing check, as the details of a task event name it. */
 export interface FailingCheck {

@@ -1,5 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
+import { runSync } from '@steppe/runtime/internal';
+import { readHealth } from '../jobs/health/read-health.js';
+import { readJob } from '../scheduling/job-rows.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 
 const APP = { Meta: { steppe_deploy: 'true' } };
@@ -124,6 +127,10 @@ describe('the drain of an app', () => {
       await wait(55);
       expect(homes()).toContain('old');
       expect(lastEvent()).toContain('because its replacement has not become healthy');
+      const reader = region.state.snapshot();
+      const job = readJob(reader, { namespace: 'default', id: region.live()[0]!.jobId })!;
+      const { health } = runSync(readHealth(job, { reader, nowMs: region.clock.now(), didReadNodes: () => undefined }));
+      expect(health.status).toBe('degraded');
       await wait(5);
       expect(homes()).not.toContain('old');
     },

@@ -2,15 +2,18 @@ import type { AllocHookContext } from '@steppe/client';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import type { CheckState } from './check-state.js';
+import type { Slowness } from './patient-probes.js';
 import type { WatchedCheck } from './watched-check.js';
 
 type Allocation = Pick<AllocHookContext, 'tasks' | 'isRestored' | 'recall' | 'remember'>;
 
-interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state' | 'slowness'> {
+interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state'> {
   readonly id: string;
   readonly serviceId: string;
   /** Whether it has run since the agent started. */
   readonly hasResult: boolean;
+  /** Default: `none`. */
+  readonly slowness?: Slowness;
 }
 
 /**

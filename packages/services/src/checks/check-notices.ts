@@ -55,7 +55,7 @@ export class CheckNotices {
   /** A slow instance serves, and one that fails does not, so a change between the two gets another event. */
   #isNews(check: WatchedCheck): boolean {
     const noted = this.#noted(check);
-    return noted === undefined || (noted.result === SLOW_RESULT) !== (check.slowness === 'passes-late');
+    return noted === undefined || (noted.result === SLOW_RESULT) !== (check.isSlow === true);
   }
 
   #noted(check: WatchedCheck): FailingCheck | undefined {

@@ -26,9 +26,9 @@ export const failingCheck = (watched: WatchedCheck): FailingCheck => ({
   result: resultOf(watched),
 });
 
-function resultOf({ check, state, slowness, result: { statusCode = 0, output = '' } }: WatchedCheck): string {
+function resultOf({ check, state, isSlow, result: { statusCode = 0, output = '' } }: WatchedCheck): string {
   if (state === 'pending') return 'no result yet';
-  if (slowness === 'passes-late') return SLOW_RESULT;
+  if (isSlow === true) return SLOW_RESULT;
   if (statusCode !== 0) return `HTTP ${statusCode}`;
   if (check.type === 'script') return 'the command has failed';
   return CONNECTION_PROBLEMS.find(([pattern]) => pattern.test(output))?.[1] ?? '';

@@ -1,26 +1,35 @@
 import { sleep, type Clock } from '@steppe/runtime';
-import { withDeadline } from '@steppe/runtime/internal';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { failed, type CheckOutcome } from './check-outcome.js';
 
 /** A check that has not answered this long after its timeout hangs. */
 const PATIENCE_MS = 60_000;
+/** If the instance then answers no other request in this time either, it serves nobody. */
+const SILENCE_MS = 30_000;
 
-/** What the latest timeouts of a check have turned out to be. */
-export type Slowness = 'none' | 'single' | 'repeated' | 'passes-late' | 'hangs';
+/** How the latest probes of a check have timed out. */
+export type Slowness = 'none' | 'single' | 'repeated' | 'hangs';
+
+type Ask = (signal: AbortSignal) => Promise<CheckOutcome>;
 
 interface Probe {
   readonly timeoutMs: number;
   readonly signal: AbortSignal;
-  readonly ask: (signal: AbortSignal) => Promise<CheckOutcome>;
-  /** Gets an answer that has come after the timeout, unless a later probe was answered in time. */
+  readonly ask: Ask;
+  /** Sends a request that needs nothing but the instance. Any answer will do. */
+  readonly askAnything: Ask;
+  /** Gets a verdict that has come after the timeout, unless a later probe was answered in time. */
   readonly onLate: (outcome: CheckOutcome) => void;
 }
+
+const TIMED_OUT = failed('nomad: the check has timed out');
 
 /** Tells a slow check from a failed one and from one that hangs. For that, one probe at a time stays open beyond its timeout. */
 export class PatientProbes {
   readonly #clock: Clock;
-  /** The probes since the last answer in time. */
-  #timeouts: { count: number; late?: 'passes-late' | 'hangs' | undefined } = { count: 0 };
+  /** Since the last answer in time. */
+  #timeouts = 0;
+  #hangs = false;
   #open: AbortController | undefined;
 
   constructor(clock: Clock) {
@@ -28,47 +37,43 @@ export class PatientProbes {
   }
 
   get slowness(): Slowness {
-    const { count, late } = this.#timeouts;
-    if (count < 2) return count === 0 ? 'none' : 'single';
-    return late ?? 'repeated';
+    if (this.#timeouts < 2) return this.#timeouts === 0 ? 'none' : 'single';
+    return this.#hangs ? 'hangs' : 'repeated';
   }
 
   /** Resolves at the timeout at the latest. */
-  async run({ timeoutMs, signal, ask, onLate }: Probe): Promise<CheckOutcome> {
-    const clock = this.#clock;
+  async run(probe: Probe): Promise<CheckOutcome> {
+    const { timeoutMs, signal, ask } = probe;
     const own = new AbortController();
-    const deadline = { clock, timeoutMs: timeoutMs + PATIENCE_MS, signals: [signal, own.signal] };
-    const answer = withDeadline(deadline, (inner) =>
-      ask(inner).then((outcome) => (inner.aborted ? undefined : outcome)),
-    ).catch(() => undefined);
-    const timeout = sleep(clock, timeoutMs, { signal: own.signal }).then(
-      () => undefined,
-      () => undefined,
-    );
-    const outcome = await Promise.race([answer, timeout]);
+    const answer = this.#within(timeoutMs + PATIENCE_MS, [signal, own.signal], ask);
+    const timeout = sleep(this.#clock, timeoutMs, { signal: own.signal }).catch(() => undefined);
+    const outcome = await Promise.race([answer, timeout.then(() => undefined)]);
     if (outcome !== undefined) {
       own.abort();
       this.#open?.abort();
-      this.#timeouts = { count: 0 };
+      [this.#timeouts, this.#hangs] = [0, false];
       return outcome;
     }
-    this.#timeouts.count += 1;
-    if (this.#open === undefined) void this.#awaitLate(own, answer, onLate);
+    this.#timeouts += 1;
+    if (this.#open === undefined) void this.#awaitLate(own, answer, probe);
     else own.abort();
-    return failed('nomad: the check has timed out');
+    return TIMED_OUT;
   }
 
-  async #awaitLate(
-    own: AbortController,
-    answer: Promise<CheckOutcome | undefined>,
-    onLate: Probe['onLate'],
-  ): Promise<void> {
-    const timeouts = this.#timeouts;
+  async #awaitLate(own: AbortController, answer: Promise<CheckOutcome | undefined>, probe: Probe): Promise<void> {
+    const signals = [probe.signal, own.signal];
+    const isOutdated = (): boolean => signals.some(({ aborted }) => aborted);
     this.#open = own;
-    const outcome = await answer;
+    let verdict = await answer;
+    if (!isOutdated()) this.#hangs = verdict === undefined;
+    if (!isOutdated() && this.#hangs && !(await this.#within(SILENCE_MS, signals, probe.askAnything)))
+      verdict = TIMED_OUT;
     this.#open = undefined;
-    if (own.signal.aborted) return;
-    timeouts.late = outcome === undefined ? 'hangs' : outcome.status === 'failure' ? undefined : 'passes-late';
-    if (outcome !== undefined) onLate(outcome);
+    if (!isOutdated() && verdict !== undefined) probe.onLate(verdict);
+  }
+
+  /** @returns `undefined` without an answer */
+  #within(timeoutMs: number, signals: readonly AbortSignal[], ask: Ask): Promise<CheckOutcome | undefined> {
+    return raceDeadline({ clock: this.#clock, timeoutMs, signals }, ask).catch(() => undefined);
   }
 }

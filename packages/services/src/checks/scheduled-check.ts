@@ -28,6 +28,8 @@ interface ScheduledCheckDeps {
 
 /** Retry delay for a script whose task is not running, milliseconds. */
 const TASK_PAUSE_MS = 1_000;
+/** An app answers it with 404, usually without its database. */
+const UNKNOWN_PATH = '/.well-known/steppe-probe';
 
 /**
  * Runs one check periodically, one interval after each result. Scripts begin when their task has started, others after
@@ -95,6 +97,10 @@ export class ScheduledCheck {
     return this.#probes?.slowness ?? 'none';
   }
 
+  get isSlow(): boolean {
+    return this.slowness !== 'none' && this.health !== 'critical';
+  }
+
   /** The state for service discovery, in which a pass from before a restart of the task does not count. */
   get health(): CheckState {
     return this.#deps.health.effectiveState(this);
@@ -138,7 +144,6 @@ export class ScheduledCheck {
     if (this.#probes === undefined)
       return withDeadline({ clock, timeoutMs, signals: [signal] }, (inner) => this.#ask(inner));
     const onLate = ({ status, statusCode, output }: CheckOutcome): void => {
-      if (signal.aborted) return;
       if (status !== 'failure') health.keepPass(this, run);
       else {
         health.forget(this);
@@ -146,7 +151,13 @@ export class ScheduledCheck {
       }
       onResult();
     };
-    return this.#probes.run({ timeoutMs, signal, ask: (inner) => this.#connect(inner), onLate });
+    return this.#probes.run({
+      timeoutMs,
+      signal,
+      ask: (inner) => this.#connect(inner),
+      askAnything: (inner) => this.#connect(inner, UNKNOWN_PATH),
+      onLate,
+    });
   }
 
   /** @returns `undefined` if the check cannot run now */
@@ -156,7 +167,7 @@ export class ScheduledCheck {
     return task === undefined ? undefined : runScriptCheck(this.#source, task, { signal });
   }
 
-  async #connect(signal: AbortSignal): Promise<CheckOutcome> {
+  async #connect(signal: AbortSignal, path = this.check.path): Promise<CheckOutcome> {
     let target: CheckTarget;
     try {
       target = { ...checkAddress(this.#offered, this.check, this.#deps.allocation.current().node), signal };
@@ -164,7 +175,9 @@ export class ScheduledCheck {
       return failed(errorMessage(error));
     }
     if (this.check.type === 'tcp') return runTcpCheck(target);
-    return this.check.type === 'grpc' ? runGrpcCheck(this.check, target) : runHttpCheck(this.check, target);
+    return this.check.type === 'grpc'
+      ? runGrpcCheck(this.check, target)
+      : runHttpCheck({ ...this.check, path }, target);
   }
 
   #seconds(): number {

@@ -1,7 +1,8 @@
 import { afterEach, expect, test } from '@jest/globals';
 import { eventually, MockServer, SimClock } from '@steppe/testing';
+import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import type { OfferedService } from '../registration/offered-service.js';
+import { servicesOfGroup } from '../registration/offered-service.js';
 import { exampleAllocation } from '../testing/example-allocation.js';
 import { CheckHealth } from './check-health.js';
 import { CheckLimiter } from './check-limiter.js';
@@ -13,6 +14,7 @@ const jobFile = (meta: string): string => `job "shop" {
   group "web" {
     service {
       provider = "nomad"
+      port     = "http"
       check {
         type     = "http"
         path     = "/"
@@ -31,11 +33,13 @@ afterEach(() => check.stop());
 async function passing(meta = 'steppe_deploy = "true"') {
   const clock = new SimClock();
   const requests: ServerResponse[] = [];
-  const { port } = await MockServer.start((_, response) => void requests.push(response));
-  const allocation = exampleAllocation('a', jobFile(meta), {});
-  const [service] = allocation.current().group.services;
-  const source = service!.checks[0]!;
-  const offered = { id: 'web', service, address: '127.0.0.1', port } as OfferedService;
+  const others: ServerResponse[] = [];
+  const { port } = await MockServer.start(({ url }, response) => void (url === '/' ? requests : others).push(response));
+  const allocation = exampleAllocation('a', jobFile(meta), { http: port });
+  const source = allocation.current().group.services[0]!.checks[0]!;
+  const ports = [{ label: 'http', value: port, to: 0, hostIp: '127.0.0.1' }];
+  const places = { ports, hostAddress: '', groupAddress: '', driverNetwork: undefined };
+  const offered = { ...servicesOfGroup(allocation)[0]!, places };
   let results = 0;
   const deps = { allocation, clock, limiter: new CheckLimiter(clock), health: new CheckHealth(allocation) };
   check = new ScheduledCheck({ offered, check: source, source }, { ...deps, onResult: () => (results += 1) });
@@ -57,7 +61,7 @@ async function passing(meta = 'steppe_deploy = "true"') {
     return response;
   };
   await answer(await nextRequest(), 200);
-  return { answer, nextRequest, timeOut };
+  return { answer, nextRequest, timeOut, others };
 }
 
 test('one timeout changes nothing for the instance of an app, and further ones only warn', async () => {
@@ -65,9 +69,9 @@ test('one timeout changes nothing for the instance of an app, and further ones o
   const first = await timeOut();
   expect([check.health, check.result.status]).toEqual(['passing', 'failure']);
   await timeOut();
-  expect([check.health, failingCheck(check).result]).toEqual(['warning', 'timed out']);
+  expect([check.health, failingCheck(check).result]).toEqual(['warning', 'it is slower than checkTimeout']);
   await answer(first, 200);
-  expect([check.health, failingCheck(check).result]).toEqual(['warning', 'it succeeds only after its timeout']);
+  expect(check.health).toBe('warning');
   await answer(await nextRequest(), 200);
   expect([check.health, check.slowness]).toEqual(['passing', 'none']);
 });
@@ -84,12 +88,19 @@ test('a failure takes it out, also one that comes late, and only a pass brings i
   expect(check.health).toBe('critical');
 });
 
-test('a check that does not answer for a minute hangs', async () => {
-  const { timeOut } = await passing();
+test.each([
+  ['answers other requests stays in service', 'warning'],
+  ['answers nothing leaves it', 'critical'],
+])('an instance whose check hangs, and that %s', async (_, health) => {
+  const { timeOut, others } = await passing();
   for (let n = 0; n < 15; n += 1) await timeOut();
   expect(check.slowness).toBe('repeated');
   await timeOut();
-  await eventually(() => expect([check.health, check.slowness]).toEqual(['warning', 'hangs']));
+  await eventually(() => expect([check.health, check.slowness, others.length]).toEqual(['warning', 'hangs', 1]));
+  // The probe closes its connection when it has the answer.
+  if (health === 'warning') await once(others[0]!.writeHead(404).end().req.socket, 'close');
+  for (let n = 0; n < 8; n += 1) await timeOut();
+  expect(check.health).toBe(health);
 });
 
 test('the first timeout takes the instance of a plain job out', async () => {

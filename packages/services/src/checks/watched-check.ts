@@ -1,6 +1,5 @@
 import type { CheckResult, ServiceCheck } from '@steppe/domain';
 import type { CheckState } from './check-state.js';
-import type { Slowness } from './patient-probes.js';
 
 /** A check whose state decides about restarts and about the health of its allocation. */
 export interface WatchedCheck {
@@ -10,7 +9,7 @@ export interface WatchedCheck {
   /** The task that the check or its service names; default: none. */
   readonly servedBy?: string | undefined;
   readonly state: CheckState;
-  /** Default: `none`. @internal */
-  readonly slowness?: Slowness;
+  /** Whether only timeouts have followed a pass, which counts for an app. @internal */
+  readonly isSlow?: boolean;
   readonly result: Pick<CheckResult, 'service'> & Partial<Pick<CheckResult, 'statusCode' | 'output'>>;
 }

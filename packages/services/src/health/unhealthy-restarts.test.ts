@@ -67,7 +67,7 @@ test('the pauses between restarts double up to half an hour, and each includes t
   await stay('critical', 6_000);
   const minutes = restarts.slice(1).map((seconds, at) => Math.round((seconds - restarts[at]!) / 60));
   expect([restarts[0], minutes]).toEqual([40, [2, 3, 5, 9, 17, 31, 31]]);
-  expect(causes[0]).toBe('healthcheck: restarted after its check had failed for 30s: HTTP 503');
+  expect(causes[0]).toBe('healthcheck: restarted because its check kept failing: HTTP 503');
 });
 
 test('the pauses outlast the agent and a short recovery, and start over after a long one', async () => {
@@ -84,7 +84,7 @@ test('the pauses outlast the agent and a short recovery, and start over after a 
 
 test('an instance that is slow, or passes now and then, stays, and one that hangs does not', async () => {
   const { restarts, stay } = await instance();
-  await stay('warning', 100, 'passes-late');
+  await stay('warning', 100, 'repeated');
   for (const health of ['critical', 'passing', 'critical', 'passing'] as const) await stay(health, 25);
   await stay('warning', 40, 'hangs');
   expect(restarts).toEqual([240]);

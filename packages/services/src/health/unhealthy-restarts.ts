@@ -3,12 +3,11 @@ import { restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { isHealthyService } from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
-import { formatDurationMs } from '@steppe/values/internal';
 import { failingCheck } from '../checks/failing-check.js';
 import type { ScheduledCheck } from '../checks/scheduled-check.js';
 import type { WatchedCheck } from '../checks/watched-check.js';
 
-type Check = WatchedCheck & Pick<ScheduledCheck, 'health'>;
+type Check = WatchedCheck & Pick<ScheduledCheck, 'health' | 'slowness'>;
 
 interface UnhealthyRestartsDeps {
   readonly clock: Clock;
@@ -91,18 +90,17 @@ class WatchedInstance implements AttachedHook {
     if (sick === undefined) {
       if (this.#restarts > 0 && lastedMs >= RECOVERED_MS) this.#count(0);
     } else if (!this.#isWaiting && lastedMs >= startMs + backoffMs(PAUSES, this.#restarts + 1))
-      void this.#restart(sick, run, lastedMs);
+      void this.#restart(sick, run);
   }
 
-  async #restart(sick: Check, run: Run, lastedMs: number): Promise<void> {
+  async #restart(sick: Check, run: Run): Promise<void> {
     const name = sick.task ?? sick.servedBy;
     const task = this.#allocation
       .tasks()
       .find((each) => (name === undefined ? !each.task().lifecycle : each.name === name));
     const { result } = failingCheck(sick);
-    const time = formatDurationMs(lastedMs - (lastedMs % 1_000));
     const cause = TASK_EVENTS.restartSignaled(
-      `healthcheck: restarted after its check had failed for ${time}${result && `: ${result}`}`,
+      `healthcheck: restarted because its check kept failing${result && `: ${result}`}`,
     );
     // One that only hangs may be the last in service, which only the servers know.
     const isDue = (isGranted: boolean): boolean => {

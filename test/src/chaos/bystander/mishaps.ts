@@ -31,7 +31,7 @@ export const MISHAPS = {
         const all = await app.listAddresses();
         await app.tell(all, 'slow/2500');
         await pause(SLOW_MS);
-        await app.untilStatus(/= degraded[^]*only after its timeout/);
+        await app.untilStatus(/= degraded[^]*slower than checkTimeout/);
         await app.tell(all, 'slow/100');
       }),
   },
@@ -42,7 +42,7 @@ export const MISHAPS = {
       await app.untilStatus(/= degraded[^]*HTTP 500/);
       await eventually(async () => assert.equal(await app.countRestarts(), before + 1));
       await app.untilServing(2);
-      await app.untilStatus(/restarted after its check had failed/);
+      await app.untilStatus(/restarted because its check kept failing/);
     },
   },
   drain: {

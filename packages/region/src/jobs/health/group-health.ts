@@ -1,5 +1,5 @@
 import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
-import { allocationCause, causeMessage, type PlacementCause } from '@steppe/domain/internal';
+import { allocationCause, causeMessage, follows, type PlacementCause } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from '@steppe/scheduler/internal';
 import { isInterrupted, isOnEveryNode, newer, type Example, type GroupTally } from './group-tally.js';
 import { quoted, type JobHealth } from './health.js';
@@ -27,6 +27,16 @@ export function groupProblem(facts: GroupFacts): JobHealth | undefined {
   const blocked = isServing ? 'degraded' : 'blocked';
   const isShort = tally.live + complete < desiredOf(facts);
   const failed = tally.openFailures.reduce<Allocation | undefined>((a, b) => newer(b, a), undefined);
+  const { outgoing, late, lastFailed } = tally;
+  const successor = outgoing && [late, lastFailed].find((each) => each !== undefined && follows(each, outgoing));
+  if (successor !== undefined) {
+    const end = described(endOf(successor));
+    return {
+      ...end,
+      status: failing,
+      reason: `A drain will stop an allocation at its deadline, but its replacement has failed. ${end.reason}`,
+    };
+  }
   if (examples.down !== undefined) return { status: failing, ...described(examples.down, tally.lastFailed) };
   if (unplaced !== undefined) return { status: blocked, ...placementFailure(group.name, unplaced, facts.job) };
   // Allocations of the previous version keep up the count while a canary fails.

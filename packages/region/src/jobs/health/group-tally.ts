@@ -30,6 +30,10 @@ export class GroupTally {
   readonly culprits = new Map<string, Allocation>();
   /** An allocation on a disconnected node. */
   unknown: Allocation | undefined;
+  /** One that a drain lets run on until its successor is healthy. */
+  outgoing: Allocation | undefined;
+  /** The newest one that should run, but has not become healthy in time. */
+  late: Allocation | undefined;
   /** When time alone changes a condition. */
   untilMs = Infinity;
   readonly #job: Job;
@@ -109,6 +113,8 @@ export class GroupTally {
     this.counts[condition.state] += 1;
     if (allocation.clientStatus === 'running') this.running += 1;
     if (!isCurrent) this.outdated += 1;
+    if (allocation.awaitsSuccessor === true) this.outgoing = newer(allocation, this.outgoing);
+    if (allocation.deploymentStatus?.healthy === false) this.late = newer(allocation, this.late);
     this.untilMs = Math.min(this.untilMs, condition.untilMs ?? Infinity);
     if (condition.reason !== '' && newer(allocation, this.examples[condition.state]?.allocation) === allocation) {
       this.examples[condition.state] = { allocation, condition };
