@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { createTempDirectory, eventually, Program, writeFiles } from '@steppe/testing';
+import { createTempDirectory, Program, writeFiles } from '@steppe/testing';
 import { fileURLToPath } from 'node:url';
 
 const HELPER = fileURLToPath(new URL('../../dist/helper/main.js', import.meta.url));
@@ -42,15 +42,11 @@ test('a one-off command is a line only if it is one word', async () => {
 });
 
 test('a command gets its time to stop, although its shell ends at once', async () => {
-  // It ends its shell, and then waits for a change in its directory.
-  const script = `const shell = process.ppid; process.on('SIGTERM', () => {}); process.kill(shell);
-    const timer = setInterval(() => process.ppid !== shell && (clearInterval(timer), console.log('stopping'), require('fs').watch('.', () => process.exit())), 5);`;
+  // It ends its shell, does some work, and then looks for the helper.
+  const script = `process.kill(process.ppid);
+    require('child_process').execFileSync(process.execPath, ['-e', '']);
+    console.log(process.kill(Number(process.argv[2]), 0));`;
   const directory = writeFiles(createTempDirectory(), { 'stop.cjs': script });
-  const program = start('shell', `cd ${directory}; ${process.execPath} stop.cjs; echo unreached`);
-  let hasEnded = false;
-  void program.exit.then(() => (hasEnded = true));
-  await program.waitFor('stopping');
-  expect(hasEnded).toBe(false);
-  await eventually(() => (writeFiles(directory, { [`${Math.random()}`]: '' }), expect(hasEnded).toBe(true)));
-  expect([await program.exit, program.stdout]).toEqual([143, 'stopping\n']);
+  const program = start('shell', `${process.execPath} ${directory}/stop.cjs %24PPID; echo unreached`);
+  expect([await program.exit, program.stdout]).toEqual([143, 'true\n']);
 });
