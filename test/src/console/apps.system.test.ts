@@ -59,9 +59,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
       { ...options, expected },
     );
 
-  test('is healthy until its cron task fails, in both lists and on its page', () =>
+  test('names a missing ingress, and then its failed cron task, in both lists and on its page', () =>
     visitAs(ci, 'apps', async (page) => {
-      await row(page, /shop.*healthy.*shop\.example\.com.*v0/).waitFor();
+      await row(page, /shop.*degraded.*No ingress serves.*shop\.example\.com.*v0/).waitFor();
       await agent.put('/v1/job/shop%2Fcron-report/periodic/force');
       await row(page, /^shop.*degraded.*Cron task "report".*Exit Code: 3/).waitFor();
       await open(page, 'Jobs');
