@@ -111,6 +111,8 @@ test('a revert names the values that it changes, and asks in a terminal', async 
   const { out, error } = await shop.succeed('app revert 2');
   expect(error).toMatch(/changes to KEY .* -keep-values/);
   expect(out + error).not.toMatch(/sesame|rotated|y\/N/);
+  expect(await answer('', '-yes', '0')).toMatchObject({ code: 0, out: expect.not.stringContaining('[y/N]') });
+  expect(await shop.values()).toEqual({ KEY: 'sesame' });
 });
 
 test('a failed deployment names the values of others that its revert undoes', async () => {

@@ -74,3 +74,14 @@ test('an app whose domain no ingress serves is not healthy', async () => {
   expect((await shop.succeed('app list')).out).toMatch(/shop +default +degraded/);
   expect((await shop.succeed('app status')).out).toMatch(/= degraded[^]*No ingress serves/);
 });
+
+test('the command that the status names ends the run that hangs, also outside of the default namespace', async () => {
+  const shop = await Shop.create({ namespace: 'team', cron: { sums: { ...CRON.cron.sums, at: '* * * * * * *' } } });
+  shop.node.batch = 'running';
+  await shop.succeed('deploy');
+  const line = await eventually(
+    async () => /"(job stop [^"]+)" ends it/.exec((await shop.succeed('app status')).out)![1]!,
+  );
+  await shop.succeed(line.replace('stop', 'stop -detach'));
+  expect(shop.job(line.split(' ').at(-1), 'team').Stop).toBe(true);
+});

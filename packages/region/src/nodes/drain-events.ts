@@ -24,7 +24,7 @@ export const continuationEvent = (unhealthy: Allocation): NodeEventInput =>
 export const waitEvent = ({ allocation, isTroubled }: Wait): NodeEventInput =>
   isTroubled
     ? drainEvent(
-        `Drain keeps ${label(allocation)} running because its replacement has not become healthy. It stops at the deadline, or with "steppe alloc stop ${shortId(allocation)}"; "steppe node drain -disable" keeps it`,
+        `Drain keeps ${label(allocation)} running because its replacement has not become healthy. It stops at the deadline, or with "steppe alloc stop ${shortId(allocation)}"; "steppe node drain -disable ${allocation.nodeId.slice(0, 8)}" keeps it`,
         { unreplaced_alloc: allocation.id },
       )
     : drainEvent('Drain keeps instances of apps running until their replacements are healthy', {

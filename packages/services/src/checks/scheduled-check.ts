@@ -65,7 +65,11 @@ export class ScheduledCheck {
     this.#offered = offered;
     this.#deps = deps;
     this.#states = new CheckStates(check);
-    const isPatient = check.type !== 'script' && (isAppService(current.job) || restartsUnhealthy(current.group));
+    // Open probes hold no slot of the limiter, so an allocation gets them for only one check, which is all that an app has.
+    const isOnlyCheck =
+      offered.task === undefined && current.group.services.reduce((sum, { checks }) => sum + checks.length, 0) === 1;
+    const isPatient =
+      isOnlyCheck && check.type !== 'script' && (isAppService(current.job) || restartsUnhealthy(current.group));
     this.#probes = isPatient ? new PatientProbes(deps.clock) : undefined;
     this.#result = {
       id: this.id,

@@ -9,7 +9,7 @@ import { CheckLimiter } from './check-limiter.js';
 import { failingCheck } from './failing-check.js';
 import { ScheduledCheck } from './scheduled-check.js';
 
-const jobFile = (meta: string): string => `job "shop" {
+const jobFile = (meta: string, more: string): string => `job "shop" {
   meta { ${meta} }
   group "web" {
     service {
@@ -21,6 +21,7 @@ const jobFile = (meta: string): string => `job "shop" {
         interval = "2s"
         timeout  = "2s"
       }
+      ${more}
     }
     task "app" { driver = "raw_exec" }
   }
@@ -30,12 +31,12 @@ let check: ScheduledCheck;
 afterEach(() => check.stop());
 
 /** A check that has passed once. The test answers each of its requests, or lets it time out. */
-async function passing(meta = 'steppe_deploy = "true"') {
+async function passing(meta = 'steppe_deploy = "true"', more = '') {
   const clock = new SimClock();
   const requests: ServerResponse[] = [];
   const others: ServerResponse[] = [];
   const { port } = await MockServer.start(({ url }, response) => void (url === '/' ? requests : others).push(response));
-  const allocation = exampleAllocation('a', jobFile(meta), { http: port });
+  const allocation = exampleAllocation('a', jobFile(meta, more), { http: port });
   const source = allocation.current().group.services[0]!.checks[0]!;
   const ports = [{ label: 'http', value: port, to: 0, hostIp: '127.0.0.1' }];
   const places = { ports, hostAddress: '', groupAddress: '', driverNetwork: undefined };
@@ -106,4 +107,9 @@ test.each([
 test('the first timeout takes the instance of a plain job out', async () => {
   await (await passing('')).timeOut();
   expect(check.health).toBe('critical');
+});
+
+test('a job that poses as an app cannot keep a probe open for each of its checks', async () => {
+  await (await passing(undefined, 'check { type = "tcp" }')).timeOut();
+  expect([check.health, check.slowness]).toEqual(['critical', 'none']);
 });

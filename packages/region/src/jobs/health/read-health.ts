@@ -91,7 +91,7 @@ function skippedLaunch(reader: StateReader, job: Job, dueMs: number): JobHealth 
     const { submitTimeMs } = jobOfRow(reader, child);
     const sinceMs = nextLaunch(periodic, submitTimeMs) ?? Infinity;
     if (sinceMs >= dueMs) continue;
-    const reason = `Its runs are skipped, because the one of ${new Date(submitTimeMs).toJSON()} has not ended; "job stop ${child.id}" ends it`;
+    const reason = `Its runs are skipped, because the one of ${new Date(submitTimeMs).toJSON()} has not ended; "job stop -namespace=${child.namespace} ${child.id}" ends it`;
     return { status: 'degraded', reason: oneLine(reason), childId: child.id, sinceMs };
   }
   return undefined;
