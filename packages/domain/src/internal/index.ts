@@ -10,6 +10,7 @@ export type { CauseReader, PlacementCause } from '../allocation/placement-cause.
 export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '../allocation/preemption-visibility.js';
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { DISK_PRESSURE_ATTRIBUTE, DISK_PRESSURE_PREFIX, hasDiskPressure } from '../node/disk-pressure.js';
+export { OLDEST_ETCD } from '../node/oldest-etcd.js';
 export { isUnheard, UNHEARD_DESCRIPTION } from '../node/unheard-node.js';
 export { drainDeadlineMs } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';

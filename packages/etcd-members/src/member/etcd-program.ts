@@ -1,3 +1,4 @@
+import { OLDEST_ETCD } from '@steppe/domain/internal';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { readEtcdVersion } from '../supervisor/etcd-version.js';
@@ -20,11 +21,14 @@ export async function findEtcd(program: string, path: string): Promise<Pick<Etcd
       ? `${program} is missing or not executable`
       : `the program "${program}" is not in ${path}`;
     throw new Error(
-      `a region with several servers requires etcd, but ${place}: install etcd 3.4 or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
+      `a region with several servers requires etcd, but ${place}: install etcd ${OLDEST_ETCD} or newer (Debian's package is etcd-server), or set server.state.etcd.program`,
     );
   }
   const version = await readEtcdVersion(found);
-  if (isTooOld(version)) throw new Error(`${found} is etcd ${version}: install etcd 3.4 or newer`);
+  if (isTooOld(version)) {
+    const message = `${found} is etcd ${version}: install etcd ${OLDEST_ETCD} or newer`;
+    throw Object.assign(new Error(message), { code: 'ETCD_TOO_OLD' });
+  }
   return { program: found, version };
 }
 

@@ -1,3 +1,4 @@
+import { OLDEST_ETCD } from '@steppe/domain/internal';
 import { parseVersion } from '@steppe/domain';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
@@ -31,7 +32,6 @@ const UPGRADES_FROM: ReadonlyMap<string, string> = new Map([
   ['3.6', '3.5.26'],
   ['3.7', '3.6.11'],
 ]);
-const OLDEST = '3.4';
 const NEWEST = '3.7';
 
 const segmentsOf = (version: string): readonly number[] =>
@@ -47,7 +47,7 @@ function compare(a: string, b: string): number {
 
 const compareMinors = (a: string, b: string): number => compare(minorOf(a), minorOf(b));
 
-export const isTooOld = (version: string): boolean => compareMinors(version, OLDEST) < 0;
+export const isTooOld = (version: string): boolean => compareMinors(version, OLDEST_ETCD) < 0;
 
 export const isUntested = (version: string): boolean => compareMinors(version, NEWEST) > 0;
 

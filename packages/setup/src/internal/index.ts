@@ -21,6 +21,8 @@ export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { BackedUpUpload, Backup } from '../restore/backup.js';
 export { fetchRunningVersion } from '../cluster/running-version.js';
+export { OLDEST_ETCD } from '@steppe/domain/internal';
+export { newerEtcdRemedy } from '../plan/etcd-remedy.js';
 export { findUnfinishedCommand, layoutOf } from '../plan/layout.js';
 export type { Layout } from '../plan/layout.js';
 export { invalidSettings, SETTINGS, settingsOf } from '../plan/settings.js';

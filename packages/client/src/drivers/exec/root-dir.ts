@@ -199,7 +199,9 @@ printf '%s\\n' ${shellQuote(`${escapeMount(source)} .${escapeMount(target)} none
 function device({ source, target, readOnly = false }: TaskBind): string {
   const to = inRoot(target);
   return [
-    `${makeParent(target)}mknod -m ${readOnly ? '0444' : '0666'} ${to} b $(stat -c '0x%t 0x%T' ${shellQuote(source)})`,
+    `numbers=$(stat -c '0x%t 0x%T' ${shellQuote(source)})`,
+    // An older `stat` prints only hexadecimal numbers, and the `mknod` of uutils takes only decimal ones.
+    `${makeParent(target)}mknod -m ${readOnly ? '0444' : '0666'} ${to} b $(printf '%d %d' $numbers)`,
     `mount --bind ${to} ${to}`,
     `mount -o remount,bind,dev,ro ${to}`,
   ].join('\n');
