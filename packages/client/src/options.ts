@@ -50,6 +50,8 @@ export interface FingerprintOptions {
   readonly serviceDiscovery?: boolean;
   /** Advertised `host:port` of this agent's HTTP API; default `''` omits the attribute. */
   readonly httpAddress?: string;
+  /** IP address at which hosts outside the node's network reach it; default `''`: not reported. */
+  readonly outerAddress?: string;
   /**
    * Interface that provides the node's address; default `''`: the interface of the default route, otherwise the first
    * with an address.

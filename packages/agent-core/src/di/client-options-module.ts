@@ -53,6 +53,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     version: BUILD.fullVersion,
     serviceDiscovery: config.client.nomadServiceDiscovery ?? true,
     httpAddress: addresses.http,
+    outerAddress: config.advertise.outer ?? '',
   }));
   provide(
     bind(ClientRuntimeOptions),

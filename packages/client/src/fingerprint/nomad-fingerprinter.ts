@@ -1,3 +1,4 @@
+import { OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 
 export interface NomadFingerprinterOptions {
@@ -8,6 +9,8 @@ export interface NomadFingerprinterOptions {
   readonly serviceDiscovery?: boolean;
   /** Advertised `host:port` of this agent's HTTP API; default `''`: not reported. */
   readonly httpAddress?: string;
+  /** IP address at which hosts outside the node's network reach it; default `''`: not reported. */
+  readonly outerAddress?: string;
 }
 
 /** `nomad.version`, `nomad.revision` and `unique.advertise.address`, as set by the application, and `nomad.service_discovery`. */
@@ -20,12 +23,13 @@ export class NomadFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const { version, revision = '', serviceDiscovery = true, httpAddress = '' } = this.#options;
+    const { version, revision = '', serviceDiscovery = true, httpAddress = '', outerAddress = '' } = this.#options;
     return {
       attributes: {
         'nomad.version': version,
         ...(revision !== '' && { 'nomad.revision': revision }),
         ...(httpAddress !== '' && { 'unique.advertise.address': httpAddress }),
+        ...(outerAddress !== '' && { [OUTER_ADDRESS_ATTRIBUTE]: outerAddress }),
         // Tells the scheduler that this release acts on `csi_plugin`.
         'nomad.csi_plugins': 'true',
         ...(serviceDiscovery && { 'nomad.service_discovery': 'true' }),

@@ -1,6 +1,6 @@
 import { goQuote, privateAddress, type Interfaces } from '@steppe/values';
 import { joinHostPort, unbracketHost } from '@steppe/values/internal';
-import { isIPv6 } from 'node:net';
+import { isIP, isIPv6 } from 'node:net';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';
 import { fillAddressTemplate } from './address-template.js';
@@ -47,7 +47,15 @@ function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string):
       given === '' ? defaultAdvertise(name, addresses[name].split(/\s+/)[0] ?? '', config.devMode, interfaces) : given;
     return withPort(host, config.ports[name]);
   };
+  const outer = fillHosts(config.advertise.outer ?? '', 'advertise.outer');
+  if (outer !== '' && (isIP(outer) === 0 || /^[0.:]+$/.test(outer)))
+    throw invalid(
+      'advertise.outer',
+      `advertise.outer: ${goQuote(outer)} is not the IP address of a machine, without a port`,
+    );
   const advertise = {
+    ...config.advertise,
+    ...(outer !== '' && { outer }),
     http: advertiseOf('http'),
     rpc: advertiseOf('rpc'),
     // Only servers take part in gossip.

@@ -2,6 +2,7 @@ import { parseHcl1, type Hcl1Value, type Position } from '@steppe/hcl';
 
 const QUOTED = /^"(?:[^"\\]|\\.)*"/;
 const LIST_ITEM = /^"(?:[^"\\]|\\.)*" *,? */;
+const SWITCH = /^(?:"\w*"|\w+)/;
 const OPENING = /^[[{]/;
 
 /** Changes single settings of a configuration in HCL, and keeps the rest of its text. Paths are keys joined by dots. */
@@ -31,6 +32,11 @@ export class ConfigEditor {
   set(path: string, value: string): void {
     if (this.has(path)) this.replace(path, () => value);
     else this.#add(path, `= ${JSON.stringify(value)}`);
+  }
+
+  setSwitch(path: string, isOn: boolean): void {
+    if (!this.has(path)) this.#add(path, `= ${isOn}`);
+    for (const { at } of this.#find(path).toReversed()) this.#splice(at, SWITCH, String(isOn));
   }
 
   /** Puts items at the start of a list, and removes the obsolete ones. */

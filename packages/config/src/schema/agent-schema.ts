@@ -379,7 +379,14 @@ export const AGENT_SCHEMA = {
   plugin_dir: noEffect(string()),
   bind_addr: string('0.0.0.0'),
   addresses: block(addresses),
-  advertise: block(addresses, { wire: 'AdvertiseAddrs' }),
+  advertise: block(
+    {
+      ...addresses,
+      /** Steppe only: the IP address at which hosts outside the machine's network reach it. */
+      outer: string('', { wire: false }),
+    },
+    { wire: 'AdvertiseAddrs' },
+  ),
   ports: block({
     http: int(4646, { ...PORT, wire: 'HTTP' }),
     rpc: int(4647, { ...PORT, wire: 'RPC' }),
@@ -419,6 +426,8 @@ export const AGENT_SCHEMA = {
   http_api_response_headers: stringMap({ wire: 'HTTPAPIResponseHeaders' }),
   /** Steppe only: allows unauthenticated traffic between agents on different machines. */
   insecure: bool({ wire: false }),
+  /** Steppe only: closes the agent's ports to hosts that do not need them. */
+  close_ports: bool({ wire: false }),
   server: block(server),
   client: block(client),
   acl: block({
@@ -534,8 +543,21 @@ type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>
 /** The complete configuration of an agent with every default filled in. */
 export type AgentConfig = Omit<
   Settings,
-  'extension' | 'serviceDiscovery' | 'dns' | 'otlp' | 'acl' | 'auditLog' | 'client' | 'limits' | 'server' | 'telemetry'
+  | 'extension'
+  | 'serviceDiscovery'
+  | 'dns'
+  | 'otlp'
+  | 'acl'
+  | 'advertise'
+  | 'auditLog'
+  | 'client'
+  | 'closePorts'
+  | 'limits'
+  | 'server'
+  | 'telemetry'
 > & {
+  readonly advertise: WithOptional<Settings['advertise'], 'outer'>;
+  readonly closePorts?: Settings['closePorts'];
   readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
   readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
   readonly client: WithOptional<

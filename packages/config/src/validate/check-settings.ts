@@ -8,11 +8,13 @@ import { checkNamed, checkValue, OUTSIDE_SCHEMA, refuseUnknownKeys } from './set
 /** Settings that `AgentConfig` makes optional, because configurations of earlier versions lack them. */
 const NEWER: ReadonlySet<string> = new Set([
   'config.acl.maxLoginsPerSubject',
+  'config.advertise.outer',
   'config.auditLog.waitForDisk',
   'config.client.diskPressure',
   'config.client.holdHostVolumes',
   'config.client.taskPidsLimit',
   'config.client.totalPidsLimit',
+  'config.closePorts',
   'config.limits.httpMaxActiveRequests',
   'config.limits.httpMaxQueuedRequests',
   'config.limits.httpMaxQueueTimeMs',

@@ -214,5 +214,6 @@ export {
   RECREATED_VOLUMES_NOTICE,
   SERVER_COPY_REFUSAL,
 } from '../node/node-notices.js';
+export { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG } from '../node/outer-address.js';
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
 export { encodeSchedulerConfiguration, SAFEGUARDS_WIRE } from '../scheduling/scheduler-configuration.js';

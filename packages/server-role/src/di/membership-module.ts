@@ -1,3 +1,4 @@
+import { OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
@@ -31,8 +32,8 @@ export const membershipModule = new ContainerModule(({ bind }) => {
         host: config.addresses.serf,
         port: ports.serf,
         advertiseHost: addresses.gossipHost,
-        tags: () =>
-          serverTags({
+        tags: () => ({
+          ...serverTags({
             id: identity.serverId ?? '',
             region: identity.region,
             datacenter: identity.datacenter,
@@ -43,6 +44,8 @@ export const membershipModule = new ContainerModule(({ bind }) => {
             ...(runsMember(config) ? { etcdPort: server.state.etcd.peerPort } : {}),
             ...(config.tls.http ? { httpsAddress: addresses.http } : {}),
           }),
+          ...(config.advertise.outer ? { [OUTER_ADDRESS_TAG]: config.advertise.outer } : {}),
+        }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,
         isolation: () => hold.reason && 'this server is held back',

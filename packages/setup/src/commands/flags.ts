@@ -9,6 +9,12 @@ const MACHINE_FLAGS = {
     usage: 'address at which other machines reach this one; default a private one',
   },
   bind: { kind: 'string', value: 'ip', usage: 'address to listen on, if it differs from -address, as behind NAT' },
+  'outer-address': {
+    kind: 'string',
+    value: 'ip',
+    usage: "address at which hosts outside this machine's network reach it, such as the public one of NAT",
+  },
+  'close-ports': { kind: 'bool', usage: "close the agent's ports to hosts that do not need them, with nftables" },
   'http-port': { kind: 'int', usage: 'port of the API; default 4646' },
   'rpc-port': { kind: 'int', usage: 'port of a server for RPC; default 4647' },
   'serf-port': { kind: 'int', usage: 'port of a server for gossip; default 4648' },
@@ -69,6 +75,8 @@ export const START_COMMAND = {
   flags: {
     address: { ...MACHINE_FLAGS.address, usage: 'new address at which other machines reach this one' },
     bind: MACHINE_FLAGS.bind,
+    'outer-address': MACHINE_FLAGS['outer-address'],
+    'close-ports': MACHINE_FLAGS['close-ports'],
     dir: { ...MACHINE_FLAGS.dir, usage: 'the -dir with which this machine was set up' },
     systemd: MACHINE_FLAGS.systemd,
   },

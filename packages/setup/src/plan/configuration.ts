@@ -7,6 +7,10 @@ const FOUNDING = `
   bootstrap_expect = 1
 `;
 
+const CLOSED_PORTS = `# The agent closes its ports to hosts that do not need them.
+close_ports = true
+`;
+
 const pluginBlock = (name: string, lines: readonly string[]): string =>
   `plugin "${name}" {\n  config {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n}\n`;
 
@@ -34,10 +38,9 @@ const quote = (value: string | readonly string[]): string => JSON.stringify(valu
 
 /** The text of an agent's configuration file. @param isFounding - whether this server still has to found its region */
 export function configurationOf(settings: Settings, layout: Layout, isFounding: boolean): string {
-  const { name, region, datacenter, address, bind, httpPort, rpcPort, serfPort } = settings;
+  const { name, region, datacenter, bind, httpPort, rpcPort, serfPort } = settings;
   const isServer = layout.role === 'server';
   const serverPorts = isServer ? `  rpc  = ${rpcPort}\n  serf = ${serfPort}\n` : '';
-  const advertise = `advertise {\n${['http', 'rpc ', 'serf'].map((key) => `  ${key} = ${quote(address)}\n`).join('')}}\n`;
   return [
     `# Written by \`steppe ${settings.isFirst ? 'init' : 'join'}\`. You may edit it: repeating the command keeps your changes.
 name       = ${quote(name)}
@@ -46,7 +49,8 @@ datacenter = ${quote(datacenter)}
 data_dir   = ${quote(layout.dataDir)}
 bind_addr  = ${quote(bind)}
 `,
-    ...(bind !== address || isLoopback(address) ? [advertise] : []),
+    ...(settings.closesPorts ? [CLOSED_PORTS] : []),
+    ...advertiseBlock(settings),
     `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
     ...(isServer ? [] : driverBlocks(settings)),
@@ -59,6 +63,13 @@ bind_addr  = ${quote(bind)}
 
 /** A configuration that can only rejoin its region. */
 export const withoutFounding = (configuration: string): string => configuration.replace(FOUNDING, '');
+
+function advertiseBlock({ address, bind, outerAddress }: Settings): readonly string[] {
+  const keys = bind !== address || isLoopback(address) ? ['http', 'rpc ', 'serf'] : [];
+  const inner = keys.map((key) => `  ${key} = ${quote(address)}\n`).join('');
+  const outer = `  # Where hosts outside this machine's network reach it.\n  outer = ${quote(outerAddress)}\n`;
+  return inner === '' && outerAddress === '' ? [] : [`advertise {\n${inner}${outerAddress === '' ? '' : outer}}\n`];
+}
 
 function serverBlock(settings: Settings, layout: Layout, isFounding: boolean): string {
   const { gossipKey, servers, isSingle, etcdPort, etcdProgram } = settings;

@@ -19,6 +19,8 @@ export function reconfigured(text: string, { role, from, to, obsoleteServers }: 
   const hasNewServers = String(to.servers) !== String(from.servers);
   const editor = new ConfigEditor(hasNewServers ? withoutFounding(text) : text);
   if (hasMoved(from, to)) move(editor, from, to);
+  if (to.outerAddress !== from.outerAddress) editor.set('advertise.outer', to.outerAddress);
+  if (to.closesPorts !== from.closesPorts) editor.setSwitch('close_ports', to.closesPorts);
   if (to.gossipKey !== from.gossipKey) editor.set('server.encrypt', to.gossipKey);
   if (!hasNewServers) return editor.text;
   // An agent refuses a mix of the old keys and the block.

@@ -1,5 +1,6 @@
 import type { Interfaces } from '@steppe/values';
 import { isIP } from 'node:net';
+import type { StartFlags } from '../commands/flags.js';
 import { isLoopback } from './endpoint.js';
 import { isWildcard, type Settings } from './settings.js';
 
@@ -18,11 +19,7 @@ export const deviceOf = (address: string, interfaces: Network['interfaces']): st
   interfaces.find((each) => each.address === address)?.interface ?? '';
 
 /** The settings with the addresses that the flags ask for, or with the successor of one that the machine has lost. */
-export function relocated(
-  settings: Settings,
-  flags: Partial<Pick<Settings, 'address' | 'bind'>>,
-  network: Network,
-): Settings {
+export function relocated(settings: Settings, flags: StartFlags, network: Network): Settings {
   const isAny = isWildcard(settings.bind);
   // An outer address of NAT has never had a device.
   const isLost = isAny
@@ -33,7 +30,9 @@ export function relocated(
   const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? settings.address;
   const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
   const device = address === settings.address ? settings.device : deviceOf(address, network.interfaces);
-  return { ...settings, address, bind, device };
+  const { 'outer-address': outerAddress = settings.outerAddress, 'close-ports': closesPorts = settings.closesPorts } =
+    flags;
+  return { ...settings, address, bind, device, outerAddress, closesPorts };
 }
 
 /** Never guesses another interface: that of the cluster may only be down, and the other one public. */
@@ -46,3 +45,7 @@ function successorOf({ device, address }: Settings, { interfaces, route }: Netwo
 }
 
 export const hasMoved = (from: Settings, to: Settings): boolean => from.address !== to.address || from.bind !== to.bind;
+
+/** Whether the agent has to restart, because it reads these settings only when it starts. */
+export const hasNewNetwork = (from: Settings, to: Settings): boolean =>
+  hasMoved(from, to) || from.outerAddress !== to.outerAddress || from.closesPorts !== to.closesPorts;

@@ -18,6 +18,9 @@ export const SETTINGS = v.object({
   name: v.nullish(v.string(), ''),
   address: v.nullish(v.string(), ''),
   bind: v.nullish(v.string(), ''),
+  /** Where hosts outside the machine's network reach it; empty if that is `address`, or unknown. */
+  outerAddress: v.nullish(v.string(), ''),
+  closesPorts: v.nullish(v.boolean(), false),
   /** The network interface of `bind`; empty if it has none. */
   device: v.nullish(v.string(), ''),
   httpPort: v.nullish(v.number(), 4646),
@@ -59,6 +62,8 @@ const SETTING_OF_FLAG = {
   name: 'name',
   address: 'address',
   bind: 'bind',
+  'outer-address': 'outerAddress',
+  'close-ports': 'closesPorts',
   'http-port': 'httpPort',
   'rpc-port': 'rpcPort',
   'serf-port': 'serfPort',
@@ -81,6 +86,7 @@ export const withoutBrackets = (flags: InitFlags): InitFlags => ({
   ...flags,
   ...(flags.address !== undefined && { address: unbracketHost(flags.address) }),
   ...(flags.bind !== undefined && { bind: unbracketHost(flags.bind) }),
+  ...(flags['outer-address'] !== undefined && { 'outer-address': unbracketHost(flags['outer-address']) }),
   ...(flags['additional-ipaddress'] && { 'additional-ipaddress': flags['additional-ipaddress'].map(unbracketHost) }),
 });
 
@@ -117,6 +123,10 @@ const RULES: Readonly<Partial<Record<SettingFlag, readonly [isValid: (text: stri
   name: [isName, NAME_FORM],
   address: [(text) => isAddress(text) && !isWildcard(text), 'the IP address at which other machines reach this one'],
   bind: [isAddress, 'an IP address of this machine, or 0.0.0.0'],
+  'outer-address': [
+    (text) => text === '' || (isAddress(text) && !isWildcard(text)),
+    'the IP address at which hosts outside its network reach this machine',
+  ],
   'http-port': PORT_RULE,
   'rpc-port': PORT_RULE,
   'serf-port': PORT_RULE,
@@ -142,8 +152,11 @@ export function invalidSettings(settings: Settings): readonly Problem[] {
 }
 
 /** A repeated run checks only these flags, because a configuration may have values that no flag allows. */
-export const invalidAddresses = ({ address = '127.0.0.1', bind = address }: InitFlags): readonly Problem[] =>
-  invalidSettings({ ...DEFAULT_SETTINGS, name: 'any', address, bind });
+export const invalidAddresses = ({
+  address = '127.0.0.1',
+  bind = address,
+  'outer-address': outerAddress = '',
+}: InitFlags): readonly Problem[] => invalidSettings({ ...DEFAULT_SETTINGS, name: 'any', address, bind, outerAddress });
 
 /** Flags of a repeated run that ask for something else than the agent has. */
 export function changedFlags(flags: InitFlags, settings: Settings, config: string): readonly Problem[] {
@@ -158,8 +171,9 @@ export function changedFlags(flags: InitFlags, settings: Settings, config: strin
 }
 
 /** The names for the agent's certificate, besides its role. */
-export const hostsOf = ({ address, dnsNames, ipAddresses }: Settings): readonly string[] => [
+export const hostsOf = ({ address, outerAddress, dnsNames, ipAddresses }: Settings): readonly string[] => [
   address,
+  ...(outerAddress === '' ? [] : [outerAddress]),
   ...dnsNames,
   ...ipAddresses,
 ];

@@ -14,11 +14,14 @@ import { surveyMachine } from './survey.js';
 const HTTP_PORT_OFFSET = 10;
 const TOKEN_TTL = '5m';
 
-function clientFlags({ systemd = false, dir }: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
+function clientFlags(init: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
+  const { systemd = false, dir } = init;
   const { name, datacenter, address, bind, httpPort } = server;
   return {
     systemd,
     ...(dir !== undefined && { dir }),
+    ...((!isRepeat || init['outer-address'] !== undefined) && { 'outer-address': server.outerAddress }),
+    ...((!isRepeat || init['close-ports'] !== undefined) && { 'close-ports': server.closesPorts }),
     ...(!isRepeat && { name, datacenter, address, bind, 'http-port': httpPort + HTTP_PORT_OFFSET }),
   };
 }

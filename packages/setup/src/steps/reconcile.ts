@@ -9,7 +9,7 @@ import { moveAside, readIfPresent, rewriteFile } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { reconfigured } from '../plan/reconfiguration.js';
-import { hasMoved } from '../plan/relocation.js';
+import { hasNewNetwork } from '../plan/relocation.js';
 import { localAddress, type Settings } from '../plan/settings.js';
 import type { StartFacts } from '../plan/start-plan.js';
 import { readAgentData, type AgentData } from './agent-data.js';
@@ -83,7 +83,7 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const { earlier, survey, contact } = situation;
   const isServer = earlier.layout.role === 'server';
   const status = contact?.status;
-  const isMoved = hasMoved(earlier.settings, survey.settings);
+  const isMoved = hasNewNetwork(earlier.settings, survey.settings);
   const isWorking = await checkWorking(situation, host);
   const isSuperseded = Boolean(
     data.etcdClusterId && status?.etcdClusterId && data.etcdClusterId !== status.etcdClusterId,
@@ -174,9 +174,12 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
     if (layout.role === 'client')
       host.warn('Allocations keep their address. Replace those that have ports with `steppe alloc stop`.');
   }
-  const { address, bind, device, gossipKey, regionId } = to;
+  const { address, bind, outerAddress, closesPorts, device, gossipKey, regionId } = to;
   const servers = to.servers === from.servers ? recorded.servers : to.servers;
-  updateRecord({ ...earlier, settings: { ...recorded, address, bind, device, gossipKey, regionId, servers } });
+  updateRecord({
+    ...earlier,
+    settings: { ...recorded, address, bind, outerAddress, closesPorts, device, gossipKey, regionId, servers },
+  });
 }
 
 export const urlOf = (settings: Settings): string =>
