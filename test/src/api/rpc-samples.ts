@@ -59,6 +59,7 @@ export async function rpcSamples({
     'Upload.Read': { ...proof, allocId, digest: `sha256:${'0'.repeat(64)}`, minIndex: 0 },
     'Node.UpdateAlloc': { ...proof, reports: [report] },
     'Node.GetServices': { ...proof, read: 'changes', namespace: 'default', service: '', minIndex: 0, epoch: '' },
+    'Node.GetAddresses': { ...proof, version: '', table: 'private' },
     'Node.GetVolumes': { ...proof, minIndex: 0, maxWaitMs: 0 },
     'Node.UpdateVolumes': {
       ...proof,

@@ -21,6 +21,7 @@ import {
 } from '../rpc/cluster-methods.js';
 import { AllocationStream, type AllocationsRequest } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
+import { addressReader } from './read-addresses.js';
 import { rpcSlotLink } from './rpc-slot-link.js';
 import type { VolumeChanges } from './volume-changes.js';
 
@@ -35,6 +36,7 @@ const RESPONSE_TIMEOUT_MS = 30_000;
 export class RpcAllocLink {
   readonly disks: ReturnType<typeof rpcDiskLink>;
   readonly restartSlots: ReturnType<typeof rpcSlotLink>;
+  readonly addresses: ReturnType<typeof addressReader>;
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
   readonly #volumes: VolumeChanges | undefined;
@@ -45,6 +47,7 @@ export class RpcAllocLink {
   constructor(rpc: RpcClient, logger: Logger, volumes?: VolumeChanges) {
     this.disks = rpcDiskLink(rpc);
     this.restartSlots = rpcSlotLink(rpc);
+    this.addresses = addressReader(rpc, 'private');
     this.#rpc = rpc;
     this.#logger = logger;
     this.#volumes = volumes;

@@ -65,3 +65,4 @@ export { UploadRead } from '../rpc/upload-methods.js';
 export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';
 export { InstalledVersion } from '../identity/installed-version.js';
 export { progressCheck } from '../health/progress-check.js';
+export { ADDRESSES_WAIT_MS, NodeGetAddresses } from '../rpc/address-methods.js';

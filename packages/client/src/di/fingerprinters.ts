@@ -14,6 +14,7 @@ import {
   NetworkFingerprinter,
   NomadFingerprinter,
   OsFingerprinter,
+  PrivatePortsFingerprinter,
   SignalsFingerprinter,
   StorageFingerprinter,
   TaskCgroups,
@@ -38,6 +39,7 @@ const FINGERPRINTER_TOKENS: Readonly<Record<BuiltInFingerprinter, typeof ArchFin
   network: NetworkFingerprinter,
   nomad: NomadFingerprinter,
   host: HostFingerprinter,
+  private_ports: PrivatePortsFingerprinter,
 };
 
 /** Binds the built-in fingerprinters, each with its own token. */

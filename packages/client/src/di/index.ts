@@ -33,6 +33,7 @@ export {
   NodeIdentity,
   NomadFingerprinter,
   OsFingerprinter,
+  PrivatePortsFingerprinter,
   RawExecDriver,
   RawExecOptions,
   ServerLink,

@@ -10,6 +10,7 @@ import { MemoryFingerprinter } from './memory-fingerprinter.js';
 import { NetworkFingerprinter } from './network-fingerprinter.js';
 import { NomadFingerprinter } from './nomad-fingerprinter.js';
 import { OsFingerprinter } from './os-fingerprinter.js';
+import { PrivatePortsFingerprinter } from './private-ports-fingerprinter.js';
 import { SignalsFingerprinter } from './signals-fingerprinter.js';
 import { StorageFingerprinter } from './storage-fingerprinter.js';
 
@@ -36,6 +37,7 @@ export const BUILT_IN_FINGERPRINTERS = {
     }),
   nomad: (options) => new NomadFingerprinter(options),
   host: () => new HostFingerprinter(),
+  private_ports: (_, deps) => new PrivatePortsFingerprinter(deps),
 } as const satisfies Readonly<
   Record<string, (options: FingerprintOptions, deps: CniFingerprinterDeps) => Fingerprinter>
 >;

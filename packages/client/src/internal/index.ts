@@ -35,3 +35,6 @@ export { keepUnreadable, readRecordFile } from '../host/record-file.js';
 export { IsolationProbe } from '../di/isolation-probe.js';
 export { findGapsOf, gapsOf, registerGaps, type IsolationGap } from '../isolation/isolation-gap.js';
 export { findSecretsOnDisk, listAllocRoots } from '../isolation/secrets-gaps.js';
+export { AddressWatch } from '../networks/private/address-watch.js';
+export { machineAddress } from '../networks/private/machine-address.js';
+export { PortFilter } from '../networks/private/port-filter.js';

@@ -7,6 +7,7 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
+import type { AddressChanges } from '@steppe/domain/internal';
 import type { DiskLink } from './disk-link.js';
 import type { ServerCallOptions } from './server-link.js';
 import type { SlotLink } from './slot-link.js';
@@ -20,6 +21,13 @@ export interface AllocLink {
   readonly disks?: DiskLink;
   /** Without it, restarts for changed templates and tokens do not wait for other allocations. */
   readonly restartSlots?: SlotLink;
+  /** A blocking query for the addresses of the region's machines. Without it, private ports stay open. @internal */
+  readonly addresses?: (
+    server: string,
+    node: NodeCredentials,
+    version: string,
+    options: ServerCallOptions,
+  ) => Promise<AddressChanges>;
   /**
    * Returns the `allocModifyIndex` of every allocation of the node. Blocks until one is newer than `minIndex`, one was
    * deleted, or `maxWaitMs` has passed. With `minIndex` 0 the leader answers at once.

@@ -217,3 +217,11 @@ export {
 export { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG } from '../node/outer-address.js';
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
 export { encodeSchedulerConfiguration, SAFEGUARDS_WIRE } from '../scheduling/scheduler-configuration.js';
+export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';
+export type { AddressChanges } from '../node/machine-addresses.js';
+export {
+  PRIVATE_PORTS_ATTRIBUTE,
+  PRIVATE_PORTS_META,
+  privateLabels,
+  privatePortsProblem,
+} from '../job/private-ports.js';

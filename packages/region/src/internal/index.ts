@@ -95,3 +95,4 @@ export { keepWithinShare, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';
 export type { RoutedInstance } from '../domains/route-demands.js';
 export { EvaluationRouter } from '../scheduling/evaluation-router.js';
+export { requireNodeSecret } from '../nodes/node-secrets.js';

@@ -1,6 +1,7 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { AgentClock, ClientCertificateCheck, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
+import { Membership } from '@steppe/gossip/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import {
   CsiAttachments,
@@ -14,6 +15,10 @@ import { NodeKeys, ReverseSessions, RpcClient, RpcContribution, RpcServerOptions
 import { Clock, Metrics, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
+import { AddressEndpoints } from '../addresses/address-endpoints.js';
+import { AddressFeed } from '../addresses/address-feed.js';
+import { RegionAddresses } from '../addresses/region-addresses.js';
+import { ServerPeers } from '../cluster/server-peers.js';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { DiskEndpoints } from '../rpc/disk-endpoints.js';
 import { EvictionGuard } from '../rpc/eviction-guard.js';
@@ -49,6 +54,24 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
     ({ state, startup }) => new RegisteredNodeKeys(state, startup),
   );
   provide(
+    bind(RegionAddresses),
+    { identity: AgentIdentity, state: StateStore, membership: Membership },
+    ({ identity: { region }, ...deps }) => new RegionAddresses({ ...deps, region }),
+  );
+  provide(
+    bind(AddressEndpoints),
+    {
+      identity: AgentIdentity,
+      addresses: RegionAddresses,
+      state: StateStore,
+      peers: ServerPeers,
+      rpc: RpcClient,
+      clock: Clock,
+    },
+    ({ identity: { region }, ...deps }) => new AddressEndpoints({ ...deps, region, feed: new AddressFeed(deps) }),
+  );
+  bind(RpcContribution).toService(AddressEndpoints);
+  provide(
     bind(ClusterEndpoints),
     {
       identity: AgentIdentity,
@@ -64,6 +87,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       leadership: Leadership,
       rpc: RpcClient,
       connections: NodeConnections,
+      addresses: AddressEndpoints,
       guard: EvictionGuard,
       ownClock: AgentClock,
       random: Random,

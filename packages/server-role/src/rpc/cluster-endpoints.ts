@@ -35,6 +35,8 @@ import {
 import type { Clock } from '@steppe/runtime';
 import type { Leadership } from '@steppe/state';
 import { Secret } from '@steppe/values';
+import type { AddressEndpoints } from '../addresses/address-endpoints.js';
+import { withSeenAddress } from '../addresses/machine-addresses.js';
 import { LeaderRetry } from '../cluster/leader-retry.js';
 import { csiClaimEndpoint } from './csi-claim-endpoint.js';
 import { drainEndpoints } from './drain-endpoints.js';
@@ -55,6 +57,7 @@ export interface ClusterEndpointsDeps {
   readonly restartSlots?: RestartSlots;
   readonly attachments?: CsiAttachments;
   readonly usage?: RegionUsage;
+  readonly addresses?: Pick<AddressEndpoints, 'admit'>;
   readonly guard?: Pick<EvictionGuard, 'keyOf'>;
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
@@ -109,9 +112,10 @@ export class ClusterEndpoints implements RpcContribution {
       FORWARD_TIMEOUT_MS,
     );
     const stamp = (reply: HeartbeatReply): HeartbeatReply => deps.ownClock?.stamp(reply) ?? reply;
-    const register = onLeader(NodeRegister, ({ node, secretId, ...request }) =>
-      admission.register(node, new Secret(secretId), request).then(stamp),
-    );
+    const register = onLeader(NodeRegister, ({ node, secretId, ...request }) => {
+      const write = (): Promise<HeartbeatReply> => admission.register(node, new Secret(secretId), request);
+      return (deps.addresses?.admit(node, write) ?? write()).then(stamp);
+    });
     const updateStatus = onLeader(
       NodeUpdateStatus,
       async ({ nodeId, secretId, status, description, machine, heldIdentity, certificateKey }) => {
@@ -132,7 +136,13 @@ export class ClusterEndpoints implements RpcContribution {
       // Checked before the call is forwarded, because the leader then sees only a server.
       rpcEndpoint(NodeRegister, (request, context) =>
         register(
-          { ...withKey(request, context), isOfServer: request.isOfServer === true && context.peer.role === 'server' },
+          context.peer.role === 'server'
+            ? request
+            : {
+                ...withKey(request, context),
+                isOfServer: false,
+                node: withSeenAddress(request.node, context.peer.remoteAddress),
+              },
           context,
         ),
       ),

@@ -1,0 +1,54 @@
+import { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, PRIVATE_PORTS_ATTRIBUTE } from '@steppe/domain/internal';
+import { SystemClock, type Clock } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
+import { networkInterfaces } from 'node:os';
+import { runProgram, type RunProgram } from '../host/run-program.js';
+import { readLinks } from '../networks/links.js';
+import { filterProblem } from '../networks/private/filter-problem.js';
+import { machineAddress } from '../networks/private/machine-address.js';
+import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
+
+const INTERVAL_MS = 10_000;
+
+/** Whether the node enforces private ports, and the addresses from which it may connect to those of other nodes. */
+export class PrivatePortsFingerprinter implements Fingerprinter {
+  readonly name = 'private_ports';
+  readonly #run: RunProgram = runProgram;
+  readonly #clock: Clock;
+  /** The interfaces as they were when the addresses were last listed. */
+  #seen = '';
+
+  constructor({ clock = new SystemClock() }: { readonly clock?: Clock | undefined }) {
+    this.#clock = clock;
+  }
+
+  async fingerprint(): Promise<Fingerprint> {
+    const [problem = 'true', addresses] = await Promise.all([filterProblem(this.#run), this.#listAddresses()]);
+    return { attributes: { [PRIVATE_PORTS_ATTRIBUTE]: problem, [ADDRESSES_ATTRIBUTE]: addresses } };
+  }
+
+  /** IPv6 addresses and tunnels often appear after the agent has started, and temporary addresses change daily. */
+  follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
+    const round = async (): Promise<void> => {
+      if (JSON.stringify(readAddresses()) !== this.#seen)
+        found({ attributes: { [ADDRESSES_ATTRIBUTE]: await this.#listAddresses() } });
+    };
+    const options = { task: 'list the addresses of the node', intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, round };
+    return new Duty(options, { clock: this.#clock }).runUntil(signal);
+  }
+
+  /** Many nodes have the same addresses on their bridges. The node's main address is known even if it is on one. */
+  async #listAddresses(): Promise<string> {
+    const all = readAddresses();
+    this.#seen = JSON.stringify(all);
+    const links = await readLinks(this.#run).catch(() => []);
+    const bridges = new Set(links.filter(({ kind }) => kind === 'bridge').map(({ name }) => name));
+    const addresses = all.filter(({ device }) => !bridges.has(device)).map(({ address }) => address);
+    return addresses.slice(0, MAX_NODE_ADDRESSES).join();
+  }
+}
+
+const readAddresses = (): readonly { readonly device: string; readonly address: string }[] =>
+  Object.entries(networkInterfaces()).flatMap(([device, list = []]) =>
+    list.flatMap(({ address }) => (machineAddress(address) === undefined ? [] : { device, address })),
+  );

@@ -1,0 +1,21 @@
+import { errorMessage } from '@steppe/values';
+import type { RunProgram } from '../../host/run-program.js';
+import { definition, elementsOf } from './filter-table.js';
+
+/** Why this agent cannot enforce private ports; `undefined` if it can. Changes nothing. */
+export async function filterProblem(run: RunProgram): Promise<string | undefined> {
+  if (process.platform !== 'linux') return 'it does not run Linux';
+  if (process.getuid?.() !== 0) return 'its agent does not run as root';
+  const script = definition('steppe-trial', 'drop', elementsOf({ tcp: [], udp: [], admitted: [] }, []));
+  const attempt = (program: string, args: readonly string[], input?: string): Promise<string | undefined> =>
+    run(program, args, input).then(
+      () => undefined,
+      (error: NodeJS.ErrnoException) => {
+        if (error.code === 'ENOENT') return `the program ${program} is not installed`;
+        // A trial that was killed or could not be started says nothing about the machine.
+        if (error.code !== undefined) throw error;
+        return errorMessage(error).split('\n')[0];
+      },
+    );
+  return (await attempt('nft', ['--check', '-f', '-'], script.join('\n'))) ?? attempt('ip', ['-V']);
+}

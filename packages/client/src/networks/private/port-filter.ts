@@ -1,0 +1,127 @@
+import type { Clock, Logger } from '@steppe/runtime';
+import { Duty, SerialQueue } from '@steppe/runtime/internal';
+import { defaultRouteDevice } from '../../fingerprint/network-fingerprinter.js';
+import { runProgram, type RunProgram } from '../../host/run-program.js';
+import { readText } from '../../host/text-reader.js';
+import { readLinks } from '../links.js';
+import {
+  changes,
+  definition,
+  deletion,
+  elementsOf,
+  isIntact,
+  type Elements,
+  type FilteredPorts,
+  type Refusal,
+} from './filter-table.js';
+import { findSshPorts } from './ssh-ports.js';
+
+interface PortFilterOptions {
+  /** Name of the table, which only this object may use. */
+  readonly table: string;
+  readonly refusal: Refusal;
+}
+
+interface PortFilterDeps {
+  readonly run?: RunProgram;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const INTERVAL_MS = 10_000;
+/** The search for sshd reads the descriptors of all processes. */
+const SSH_INTERVAL_MS = 60_000;
+
+/**
+ * Keeps one nftables table, which refuses new connections to some ports unless they come from certain addresses, or
+ * from the machine's own processes and containers. It never covers a port of SSH.
+ */
+export class PortFilter {
+  readonly #options: PortFilterOptions;
+  readonly #deps: PortFilterDeps;
+  readonly #run: RunProgram;
+  readonly #queue = new SerialQueue();
+  readonly #repairs: Duty;
+  #wanted: FilteredPorts | undefined;
+  /** `undefined` while the content of the table is unknown. */
+  #written: Elements | undefined;
+  #ssh: { readonly ports: Promise<ReadonlySet<number>>; readonly untilMs: number } | undefined;
+
+  constructor(options: PortFilterOptions, deps: PortFilterDeps) {
+    this.#options = options;
+    this.#deps = deps;
+    this.#run = deps.run ?? runProgram;
+    const round = (): Promise<void> => this.#queue.run(() => this.#repair());
+    const task = `keep the firewall table ${options.table}`;
+    this.#repairs = new Duty({ task, intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, round }, deps);
+  }
+
+  /** Resolves when the rules are in force, or rejects with the message of nft. Either way, repairs follow. */
+  apply(ports: FilteredPorts): Promise<void> {
+    if (this.#wanted === undefined) this.#repairs.start();
+    this.#wanted = { ...ports, admitted: [...ports.admitted] };
+    return this.#queue.run(() => this.#write());
+  }
+
+  /** Ends the repairs, and leaves the table in force. */
+  async stop(): Promise<void> {
+    await Promise.all([this.#queue.waitUntilDrained(), this.#repairs.stop()]);
+    this.#wanted = undefined;
+  }
+
+  /** Deletes the table, if there is one. Rejects with the message of nft. */
+  remove(): Promise<void> {
+    this.#wanted = undefined;
+    void this.#repairs.stop();
+    return this.#queue.run(async () => {
+      this.#written = undefined;
+      await this.#load(deletion(this.#options.table));
+    });
+  }
+
+  /** The ports that this table leaves open, whatever is asked of it. */
+  sshPorts(): Promise<ReadonlySet<number>> {
+    const nowMs = this.#deps.clock.monotonic();
+    if (this.#ssh === undefined || nowMs >= this.#ssh.untilMs)
+      this.#ssh = { ports: findSshPorts(this.#run), untilMs: nowMs + SSH_INTERVAL_MS };
+    return this.#ssh.ports;
+  }
+
+  async #repair(): Promise<void> {
+    const { table, refusal } = this.#options;
+    if (this.#written !== undefined) {
+      const listing = await this.#run('nft', ['-j', 'list', 'table', 'inet', table]).catch(() => '{}');
+      if (!isIntact(listing, refusal, this.#written)) {
+        this.#deps.logger.info('restoring a firewall table that another program has changed', { table });
+        this.#written = undefined;
+      }
+    }
+    await this.#write();
+  }
+
+  async #write(): Promise<void> {
+    const { table, refusal } = this.#options;
+    const wanted = this.#wanted;
+    if (wanted === undefined) return;
+    const [ssh, uplinks] = await Promise.all([this.sshPorts(), findUplinks(this.#run)]);
+    const elements = elementsOf({ ...wanted, tcp: wanted.tcp.filter((port) => !ssh.has(port)) }, uplinks);
+    const before = this.#written;
+    const replace = (): Promise<void> => this.#load(definition(table, refusal, elements));
+    this.#written = undefined;
+    // Changes fail if somebody has deleted the table.
+    await (before === undefined ? replace() : this.#load(changes(table, before, elements)).catch(replace));
+    this.#written = elements;
+  }
+
+  async #load(script: readonly string[]): Promise<void> {
+    if (script.length > 0) await this.#run('nft', ['-f', '-'], script.join('\n'));
+  }
+}
+
+/** The bridges through which other machines arrive: those with the default route, or with more than containers. */
+async function findUplinks(run: RunProgram): Promise<readonly number[]> {
+  const links = await readLinks(run);
+  const routed = defaultRouteDevice(await readText('/proc/net/route').catch(() => ''));
+  const outer = new Set([routed, ...links.filter(({ kind }) => kind !== 'veth').map(({ master }) => master)]);
+  return links.filter(({ kind, name }) => kind === 'bridge' && outer.has(name)).map(({ index }) => index);
+}

@@ -1,0 +1,16 @@
+/** The addresses on a node's interfaces, separated by commas, without those of bridges and links. */
+export const ADDRESSES_ATTRIBUTE = 'unique.network.addresses';
+/** The public address from which a node has registered. Servers set it, if the node has not named that address. */
+export const SEEN_ADDRESS_ATTRIBUTE = 'unique.network.seen-address';
+/** Nodes are not trusted, and every address costs memory in the kernels of all others. */
+export const MAX_NODE_ADDRESSES = 32;
+
+/** Brings a node's copy of the addresses of the region's machines up to date. */
+export interface AddressChanges {
+  /** Opaque. The node's next query has it, and thereby confirms that these changes are in force. */
+  readonly version: string;
+  /** Whether `added` is the whole list. */
+  readonly isWhole: boolean;
+  readonly added: readonly string[];
+  readonly removed: readonly string[];
+}

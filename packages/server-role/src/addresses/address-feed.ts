@@ -1,0 +1,112 @@
+import { ADDRESSES_WAIT_MS } from '@steppe/agent-core/internal';
+import type { AddressChanges } from '@steppe/domain/internal';
+import { sleep, type Clock } from '@steppe/runtime';
+import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
+import type { StateStore } from '@steppe/state';
+import { randomUUID } from 'node:crypto';
+import type { RegionAddresses } from './region-addresses.js';
+
+interface AddressFeedDeps {
+  readonly addresses: Pick<RegionAddresses, 'list' | 'has' | 'onDidChange'>;
+  readonly state: Pick<StateStore, 'catchUp'>;
+  readonly clock: Clock;
+}
+
+/** A node that follows the list through this server. */
+interface Follower {
+  /** The number of changes that are in force on it. */
+  readonly confirmed: number;
+  /** Until when it is expected to ask again, in monotonic milliseconds; infinite while its query is held. */
+  untilMs: number;
+}
+
+/** How long a new node waits for the others to admit it. */
+export const ADMISSION_WAIT_MS = 3_000;
+/** A node that is further behind gets the whole list. */
+const MAX_LOG = 1_024;
+/** Changes within this time share one reply, so that a node that keeps changing its addresses costs the others little. */
+const BATCH_MS = 250;
+const CHECK_MS = 25;
+
+/** Sends nodes the changes of the region's addresses, and knows which of them have applied these. */
+export class AddressFeed {
+  readonly #deps: AddressFeedDeps;
+  /** Each server counts for itself, and starts again with its process. */
+  readonly #origin = randomUUID();
+  readonly #log: (readonly string[])[] = [];
+  readonly #followers = new Map<string, Follower>();
+  readonly #held = new Set<WakeableSleep>();
+  #count = 0;
+  #unlisten: (() => void) | undefined;
+
+  constructor(deps: AddressFeedDeps) {
+    this.#deps = deps;
+  }
+
+  /** Blocks while `version` is current. @throws STATE_ENGINE_UNAVAILABLE */
+  async read(name: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
+    const { addresses, state } = this.#deps;
+    this.#unlisten ??= addresses.onDidChange((changed) => this.#append(changed));
+    const [origin, count] = version.split('/');
+    const confirmed = origin === this.#origin ? Number(count) : -1;
+    const follower = { confirmed, untilMs: Number.POSITIVE_INFINITY };
+    this.#followers.set(name, follower);
+    try {
+      // The list of a server that is behind would shut out machines that the node already admits.
+      if (confirmed < 0) await state.catchUp();
+      else if (confirmed === this.#count) await this.#waitForChange(signal);
+    } finally {
+      follower.untilMs = this.#deps.clock.monotonic() + (signal.aborted ? 0 : ADMISSION_WAIT_MS);
+    }
+    return this.#changesAfter(confirmed);
+  }
+
+  /** Resolves when all followers have applied the current list, or have had their time. Never rejects. */
+  async settled(): Promise<void> {
+    const { clock } = this.#deps;
+    const [count, deadlineMs] = [this.#count, clock.monotonic() + ADMISSION_WAIT_MS];
+    while (clock.monotonic() < deadlineMs && this.#isAnyBehind(count)) await sleep(clock, CHECK_MS);
+  }
+
+  #isAnyBehind(count: number): boolean {
+    const nowMs = this.#deps.clock.monotonic();
+    for (const [name, { confirmed, untilMs }] of this.#followers) {
+      if (untilMs <= nowMs) this.#followers.delete(name);
+      else if (confirmed < count) return true;
+    }
+    return false;
+  }
+
+  #append(changed: readonly string[]): void {
+    this.#count += 1;
+    if (this.#log.push(changed) > MAX_LOG) this.#log.shift();
+    for (const query of this.#held) query.wake();
+  }
+
+  async #waitForChange(signal: AbortSignal): Promise<void> {
+    const { clock } = this.#deps;
+    const earliestMs = clock.monotonic() + BATCH_MS;
+    const query = new WakeableSleep({ clock });
+    const unlisten = onAbort(signal, () => query.wake());
+    this.#held.add(query);
+    await query.wait(ADDRESSES_WAIT_MS);
+    this.#held.delete(query);
+    unlisten();
+    if (!signal.aborted && clock.monotonic() < earliestMs) await sleep(clock, earliestMs - clock.monotonic());
+  }
+
+  #changesAfter(confirmed: number): AddressChanges {
+    const { addresses } = this.#deps;
+    const version = `${this.#origin}/${this.#count}`;
+    const missed = this.#count - confirmed;
+    const isLogged = confirmed >= 0 && missed >= 0 && missed <= this.#log.length;
+    if (!isLogged) return { version, isWhole: true, added: addresses.list(), removed: [] };
+    const changed = [...new Set(this.#log.slice(this.#log.length - missed).flat())];
+    return {
+      version,
+      isWhole: false,
+      added: changed.filter((address) => addresses.has(address)),
+      removed: changed.filter((address) => !addresses.has(address)),
+    };
+  }
+}

@@ -1,0 +1,48 @@
+import { machineAddress } from '@steppe/client/internal';
+import type { Member, NodeRegistration } from '@steppe/domain';
+import {
+  ADDRESSES_ATTRIBUTE,
+  MAX_NODE_ADDRESSES,
+  OUTER_ADDRESS_ATTRIBUTE,
+  OUTER_ADDRESS_TAG,
+  SEEN_ADDRESS_ATTRIBUTE,
+} from '@steppe/domain/internal';
+import { fitRegistration } from '@steppe/domain/schema/internal';
+import { isPrivateAddress } from '@steppe/values/internal';
+
+/** Most addresses are named twice or more. */
+const MAX_CANDIDATES = 4 * MAX_NODE_ADDRESSES;
+
+const valid = (texts: readonly (string | undefined)[]): readonly string[] => [
+  ...new Set(texts.flatMap((text) => machineAddress(text ?? '') ?? [])),
+];
+
+/** The addresses from which a node may connect to others. It has named most of them itself, so all are checked. */
+export function nodeAddresses({ attributes, httpAddress, resources }: NodeRegistration): readonly string[] {
+  const candidates = [
+    attributes[SEEN_ADDRESS_ATTRIBUTE],
+    attributes[OUTER_ADDRESS_ATTRIBUTE],
+    attributes['unique.network.ip-address'],
+    httpAddress.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''),
+    ...(attributes[ADDRESSES_ATTRIBUTE] ?? '').split(',', MAX_NODE_ADDRESSES),
+    // All that nodes of earlier releases tell.
+    ...resources.networks.map(({ ip }) => ip),
+    ...(resources.interfaces ?? []).flatMap(({ addresses }) => addresses.map(({ address }) => address)),
+  ];
+  return valid(candidates.slice(0, MAX_CANDIDATES)).slice(0, MAX_NODE_ADDRESSES);
+}
+
+export const serverAddresses = ({ address, tags }: Member): readonly string[] =>
+  valid([address, tags['rpc_addr'], tags[OUTER_ADDRESS_TAG]]);
+
+/**
+ * Records the public side of a NAT that the node does not know of. A private address that it has not named is more likely
+ * that of a proxy or a load balancer, through which others can connect too.
+ */
+export function withSeenAddress(node: NodeRegistration, remoteAddress: string): NodeRegistration {
+  const seen = machineAddress(remoteAddress);
+  if (seen === undefined || isPrivateAddress(seen) || nodeAddresses(node).includes(seen)) return node;
+  const marked = { ...node, attributes: { ...node.attributes, [SEEN_ADDRESS_ATTRIBUTE]: seen } };
+  // The leader would refuse a registration that has grown too large.
+  return fitRegistration(marked, ['attributes']).omitted.length === 0 ? marked : node;
+}
