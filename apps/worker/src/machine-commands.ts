@@ -1,4 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
+import { RESTART_LINK } from '@steppe/agent-core/internal';
 import { flagHelp } from '@steppe/command-line';
 import {
   createProcessHost,
@@ -48,6 +49,7 @@ async function run<Flags extends FlagTable>(
       writeOut: (text) => void stdout.write(text),
       writeError: (text) => void stderr.write(text),
       input: () => process.stdin,
+      restartLink: RESTART_LINK,
     });
     await action(values, args, host);
     return 0;

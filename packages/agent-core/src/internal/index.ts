@@ -31,6 +31,8 @@ export {
   StatusPing,
 } from '../rpc/cluster-methods.js';
 export { AllocGetPredecessors, DiskGetDemands, DiskRead, DiskSend } from '../rpc/disk-methods.js';
+export { RESTART_LINK } from '../client/restart-link.js';
+export { NodeAnnounceRestart, NodeGetRestartLosses } from '../rpc/planned-restart-methods.js';
 export { NodeDrainSelf, NodeGetDrain, NodeRejoin } from '../rpc/drain-methods.js';
 export { LeaveRequests } from '../leave/leave-requests.js';
 export type { Departure } from '../leave/leave-requests.js';

@@ -1,4 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
+import { RESTART_LINK } from '@steppe/agent-core/internal';
 import { createProcessHost } from '@steppe/setup/internal';
 import { invoke } from '../dispatch/invoke.js';
 import { withPrintableText } from '../format/control-characters.js';
@@ -11,7 +12,14 @@ const COMMANDS = {
   doctor: async () => (await import('../doctor/doctor.js')).createDoctor({ name: 'steppe-worker' }),
   upgrade: async () =>
     (await import('../upgrade/upgrade.js')).createUpgrade(({ environment, writeOut, writeError, input }) =>
-      createProcessHost({ version: BUILD.steppeVersion, environment, writeOut, writeError, input }),
+      createProcessHost({
+        version: BUILD.steppeVersion,
+        environment,
+        writeOut,
+        writeError,
+        input,
+        restartLink: RESTART_LINK,
+      }),
     ),
 } satisfies Record<string, () => Promise<Command>>;
 

@@ -1,4 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
+import { RESTART_LINK } from '@steppe/agent-core/internal';
 import { findEtcd } from '@steppe/etcd-members/internal';
 import {
   createProcessHost,
@@ -20,6 +21,7 @@ export const hostOf = ({ environment, writeOut, writeError, input }: CliIo): Set
     writeOut,
     writeError,
     input,
+    restartLink: RESTART_LINK,
     findEtcd: async (path) => (await findEtcd('etcd', path)).program,
   });
 

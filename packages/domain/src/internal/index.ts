@@ -11,6 +11,8 @@ export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '..
 export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
 export { DISK_PRESSURE_ATTRIBUTE, DISK_PRESSURE_PREFIX, hasDiskPressure } from '../node/disk-pressure.js';
 export { OLDEST_ETCD } from '../node/oldest-etcd.js';
+export { RESTART_NOTICE } from '../node/planned-restart.js';
+export type { NodeAccess, RestartGrant, RestartLink, RestartLoss } from '../node/planned-restart.js';
 export { isUnheard, UNHEARD_DESCRIPTION } from '../node/unheard-node.js';
 export { drainDeadlineMs } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';

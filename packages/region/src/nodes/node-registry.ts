@@ -4,10 +4,19 @@ import {
   type Evaluation,
   type HeartbeatReply,
   type Node,
+  type NodeCredentials,
   type NodeRegistration,
   type NodeStatus,
 } from '@steppe/domain';
-import { hasDiskPressure, isUnheard, MAX_TERMS, type MachineClaim } from '@steppe/domain/internal';
+import {
+  hasDiskPressure,
+  isUnheard,
+  MAX_TERMS,
+  RESTART_NOTICE,
+  type MachineClaim,
+  type RestartGrant,
+  type RestartLoss,
+} from '@steppe/domain/internal';
 import {
   TimeSlicer,
   type Clock,
@@ -41,8 +50,15 @@ import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './
 import { putNode, type NodeEventInput } from './node-events.js';
 import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { NodeHolders, storeMachine, withoutCopyNotice } from './node-holders.js';
-import { bindSecret, hasNodeSecret, requireNodeSecret } from './node-secrets.js';
+import { bindSecret, hasNodeSecret, ownNode, requireNodeSecret } from './node-secrets.js';
 import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
+import {
+  hasRestartNotice,
+  PlannedRestarts,
+  RESTART_WAIT_MS,
+  restartLosses,
+  withoutRestartNotice,
+} from './planned-restarts.js';
 import { registeredNode } from './registered-node.js';
 import { UnheardNodes } from './unheard-nodes.js';
 
@@ -97,6 +113,7 @@ export class NodeRegistry implements Startable {
   readonly #stagger: HeartbeatStagger;
   readonly #unheard: UnheardNodes;
   readonly #holders: NodeHolders;
+  readonly #restarts: PlannedRestarts;
   readonly #unlisten: (() => void)[] = [];
   /** Changes whenever leadership is gained or lost. */
   #term = 0;
@@ -107,6 +124,7 @@ export class NodeRegistry implements Startable {
     this.#listening = new ListeningTimers(deps.clock, { maxRecoveryMs: MAX_RETRY_MS });
     this.#stagger = new HeartbeatStagger(options);
     this.#unheard = new UnheardNodes(deps);
+    this.#restarts = new PlannedRestarts(deps.clock);
     this.#holders = new NodeHolders(deps.clock, () => this.#longestSilenceMs() - options.heartbeatGraceMs);
   }
 
@@ -151,6 +169,7 @@ export class NodeRegistry implements Startable {
       const node = {
         ...registeredNode(tx, registration, known),
         ...admitted,
+        statusDescription: withoutRestartNotice(known?.statusDescription ?? ''),
         statusUpdatedAt: Math.floor(nowMs / 1_000),
         computedClass: computedClass(registration),
       };
@@ -162,6 +181,7 @@ export class NodeRegistry implements Startable {
       putNode(node, known === undefined ? cluster(message) : change, { tx, nowMs });
       return known?.status === 'ready' && affectsFeasibility(known, node) ? this.#evaluations(tx, node) : [];
     });
+    this.#restarts.end(registration.id);
     if (isNew) this.#deps.logger.info('node registered', { node_id: registration.id, name: registration.name });
     return {
       ...this.#resetHeartbeat(registration.id, index),
@@ -193,7 +213,8 @@ export class NodeRegistry implements Startable {
     // Differs from Nomad: the node's id alone is not enough to send its heartbeat.
     requireNodeSecret(state.snapshot(), nodeId, secret);
     this.#holders.renew(state.snapshot(), node, machine);
-    const description = this.#holders.describe(nodeId, told);
+    this.#restarts.hear(nodeId);
+    const description = this.#restarts.describe(nodeId, this.#holders.describe(nodeId, told));
     // Most heartbeats change nothing and need no write.
     const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
     if (isSame && this.#isRecorded(state.snapshot(), nodeId, machine)) return this.#resetHeartbeat(nodeId, 0);
@@ -210,6 +231,39 @@ export class NodeRegistry implements Startable {
     });
     this.#announceServices(node);
     return this.#resetHeartbeat(nodeId, index);
+  }
+
+  /**
+   * Waits longer than usual for a node whose agent is about to restart, until it registers again.
+   * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, and what a transaction throws
+   * @internal
+   */
+  async announceRestart(credentials: NodeCredentials): Promise<RestartGrant> {
+    this.#requireLeader();
+    const { state, clock } = this.#deps;
+    const snapshot = state.snapshot();
+    const node = ownNode(snapshot, credentials);
+    const { id } = node;
+    if (isGone(node)) return { waitMs: 0, index: snapshot.index };
+    if (this.#restarts.begin(id)) this.#arm(id, this.#longestSilenceMs());
+    await state.transact((tx) => {
+      const before = tx.get(NODES, id);
+      if (before === undefined || isGone(before)) return this.#restarts.end(id);
+      const statusDescription = this.#restarts.describe(id, isUnheard(before) ? '' : before.statusDescription);
+      if (hasRestartNotice(before) || !hasRestartNotice({ ...before, statusDescription })) return;
+      putNode({ ...before, statusDescription }, cluster(RESTART_NOTICE), { tx, nowMs: clock.now() });
+    });
+    return { waitMs: this.#restarts.leftMs(id), index: snapshot.index };
+  }
+
+  /**
+   * @param sinceIndex - that of {@link announceRestart}
+   * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH
+   * @internal
+   */
+  findRestartLosses(credentials: NodeCredentials, sinceIndex: number): readonly RestartLoss[] {
+    const snapshot = this.#deps.state.snapshot();
+    return restartLosses(snapshot, ownNode(snapshot, credentials), sinceIndex);
   }
 
   /** Whether the state has all that a node checks in a reply. */
@@ -301,12 +355,15 @@ export class NodeRegistry implements Startable {
     const turns = new TimeSlicer(clock);
     const term = (this.#term += 1);
     const ttlMs = Math.max(this.#options.failoverHeartbeatTtlMs, this.#longestSilenceMs());
-    for (const { id, status } of state.snapshot().rows(NODES)) {
+    for (const node of state.snapshot().rows(NODES)) {
+      const { id, status } = node;
       if (turns.isOver) await turns.next();
       if (term !== this.#term) return;
       if (status === 'down' || this.#timers.has(id)) continue;
-      this.#arm(id, ttlMs);
-      this.#unheard.add(id);
+      const isRestarting = hasRestartNotice(node) && !isGone(node);
+      if (isRestarting) this.#restarts.begin(id, Math.max(ttlMs, RESTART_WAIT_MS));
+      this.#arm(id, isRestarting ? this.#longestSilenceMs() : ttlMs);
+      if (!isRestarting) this.#unheard.add(id);
     }
     this.#unheard.markAfter(this.#longestSilenceMs() - this.#options.heartbeatGraceMs);
     await this.#createMissingEvaluations();
@@ -352,10 +409,13 @@ export class NodeRegistry implements Startable {
     for (const timer of this.#timers.values()) timer.cancel();
     this.#timers.clear();
     this.#unheard.clear();
+    this.#restarts.clear();
   }
 
   async #expireHeartbeat(nodeId: string): Promise<void> {
     this.#timers.delete(nodeId);
+    if (this.#restarts.leftMs(nodeId) > 0) return this.#awaitRestart(nodeId);
+    this.#restarts.end(nodeId);
     this.#holders.forget(nodeId);
     const { state, leadership, logger, clock } = this.#deps;
     const node = state.snapshot().get(NODES, nodeId);
@@ -369,7 +429,9 @@ export class NodeRegistry implements Startable {
         if (before === undefined || this.#timers.has(nodeId)) return [];
         const status = mayReconnect(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
         if (status === before.status) return [];
-        const statusDescription = isUnheard(before) ? '' : withoutCopyNotice(before.statusDescription);
+        const statusDescription = isUnheard(before)
+          ? ''
+          : withoutRestartNotice(withoutCopyNotice(before.statusDescription));
         const missed = { ...before, statusDescription, lastMissedHeartbeatIndex: tx.index };
         return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
       });
@@ -380,6 +442,23 @@ export class NodeRegistry implements Startable {
     // Checks again if the write has failed, or while the allocations of a disconnected node may reconnect.
     const isDown = state.snapshot().get(NODES, nodeId)?.status === 'down';
     if (!isDown && term === this.#term && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#options.minHeartbeatTtlMs);
+  }
+
+  /** A node that would be down by now keeps its allocations and their traffic, but gets no new ones, which would wait. */
+  async #awaitRestart(nodeId: string): Promise<void> {
+    const { state, logger } = this.#deps;
+    this.#arm(nodeId, this.#restarts.leftMs(nodeId));
+    const timer = this.#timers.get(nodeId);
+    try {
+      await state.transact((tx) => {
+        const before = tx.get(NODES, nodeId);
+        // A heartbeat may have arrived while this transaction was waiting.
+        if (before?.status !== 'ready' || this.#timers.get(nodeId) !== timer) return;
+        this.#setStatus(tx, before, { status: 'initializing', message: 'Waiting for the agent to restart' });
+      });
+    } catch (error) {
+      logger.warn('failed to mark node as initializing', { node_id: nodeId, error: errorMessage(error) });
+    }
   }
 
   /** The health of a node's services depends on its status. */
@@ -436,6 +515,8 @@ function validate(node: NodeRegistration, secret: Secret): void {
     throw invalid('NODE_REGISTRATION_INVALID', `node is not allowed to register in node pool "${ALL_POOLS}"`);
   }
 }
+
+const isGone = ({ status }: Node): boolean => status === 'down' || status === 'disconnected';
 
 const isNodeStatus = (text: string): text is NodeStatus => (STATUSES as readonly string[]).includes(text);
 

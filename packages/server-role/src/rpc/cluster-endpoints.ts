@@ -42,6 +42,7 @@ import { csiClaimEndpoint } from './csi-claim-endpoint.js';
 import { drainEndpoints } from './drain-endpoints.js';
 import type { EvictionGuard } from './eviction-guard.js';
 import type { NodeConnections } from './node-connections.js';
+import { plannedRestartEndpoints } from './planned-restart-endpoints.js';
 import { restartEndpoints } from './restart-endpoints.js';
 import { usageEndpoints } from './usage-endpoints.js';
 import { watchAllocations } from './watch-allocations.js';
@@ -189,6 +190,7 @@ export class ClusterEndpoints implements RpcContribution {
           return null;
         }),
       ),
+      ...plannedRestartEndpoints(nodes, onLeader),
       ...(deps.drains === undefined ? [] : drainEndpoints(deps.drains, onLeader)),
       ...(deps.restartSlots === undefined ? [] : restartEndpoints(deps.restartSlots, onLeader)),
       ...(deps.attachments === undefined ? [] : [csiClaimEndpoint(deps.attachments, onLeader)]),

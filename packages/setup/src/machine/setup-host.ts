@@ -1,4 +1,5 @@
 import { machineInterfaces } from '@steppe/config';
+import type { RestartLink } from '@steppe/domain/internal';
 import { SystemClock, type Clock } from '@steppe/runtime';
 import { captureProgram, withoutServiceVariables, type Environment } from '@steppe/runtime/internal';
 import type { Interfaces } from '@steppe/values';
@@ -15,6 +16,8 @@ interface ProgramHost {
   readonly input: () => AsyncIterable<Uint8Array>;
   /** Finds etcd in a search path, or throws what is wrong with it. Absent in a program that cannot be a server. */
   readonly findEtcd?: (path: string) => Promise<string>;
+  /** Without it, the servers are not told of a client's restart. */
+  readonly restartLink?: RestartLink;
 }
 
 /** The machine that is being set up, and its user. */

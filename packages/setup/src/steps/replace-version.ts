@@ -11,8 +11,10 @@ import { readIfPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { restartUnit, runsOtherNode, unitOf, updateUnits } from '../machine/systemd.js';
 import { commandLine, invocationOf, isRemote } from '../plan/advice.js';
+import type { PlannedRestart } from '../plan/planned-restart.js';
 import type { Runner, UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
+import { announceRestart } from './announce-restart.js';
 import { ownApi, type Installation } from './installation.js';
 import { tryVersion } from './try-version.js';
 
@@ -27,7 +29,8 @@ const versionOf = (installation: Installation): Promise<string | undefined> =>
   });
 
 /**
- * Restarts a running agent if it has another version than this program, or for an upgrade another Node.js. Its tasks keep running.
+ * Restarts a running agent if it has another version than this program, or for an upgrade another Node.js.
+ * @returns the restart of a client
  * @throws SETUP_FAILED
  */
 export async function replaceOtherVersion(
@@ -35,12 +38,12 @@ export async function replaceOtherVersion(
   runner: Runner,
   upgrade: UpgradeOptions | undefined,
   host: SetupHost,
-): Promise<void> {
+): Promise<PlannedRestart | undefined> {
   const { layout, settings } = installation;
   const running = (await versionOf(installation)) ?? host.version;
   const { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS } = upgrade ?? {};
   const hasOtherNode = upgrade !== undefined && runner === 'systemd' && (await runsOtherNode(layout, host));
-  if (running === host.version && !hasOtherNode) return;
+  if (running === host.version && !hasOtherNode) return undefined;
   const differs =
     running === host.version
       ? `The ${layout.role} ${settings.name} runs from another installation of Steppe or Node.js.`
@@ -68,8 +71,10 @@ export async function replaceOtherVersion(
     );
   }
   await updateUnits(layout, true, host);
+  const restart = await announceRestart(installation, host);
   host.print(`Restarting the ${layout.role} ...`);
   await (runner === 'systemd' ? restartUnit : restartBackground)(layout, host);
+  return restart;
 }
 
 /** @returns why the region cannot spare the server, if that is still so after the time */

@@ -25,10 +25,13 @@ import {
 import { commandLine, copyRemedy, evictionRemedy, invocationOf, isRemote } from '../plan/advice.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
+import type { PlannedRestart } from '../plan/planned-restart.js';
 import { startPlan, type Runner, type StartFacts, type StartStep } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
+import { announceRestart, reportLosses } from './announce-restart.js';
 import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
+import { stopAgent } from './local-agents.js';
 import { replaceOtherVersion, requireOwnVersion } from './replace-version.js';
 
 const READY_TIMEOUT_MS = 120_000;
@@ -51,13 +54,39 @@ const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Pro
   'reload unit': reloadUnit,
 };
 
+/** The facts, with the restart for which the command has stopped the agent. */
+export interface AgentStart extends StartFacts {
+  readonly restart?: PlannedRestart | undefined;
+}
+
+/** Stops an agent that the command will start again. @throws SETUP_FAILED */
+export async function stopForRestart(
+  installation: Installation,
+  { running }: Pick<StartFacts, 'running'>,
+  host: SetupHost,
+): Promise<PlannedRestart | undefined> {
+  const restart = running === undefined ? undefined : await announceUnlessCopy(installation, host);
+  await stopAgent(installation, host);
+  return restart;
+}
+
+/** A copy would speak for the original. */
+const announceUnlessCopy = async (installation: Installation, host: SetupHost): Promise<PlannedRestart | undefined> =>
+  installation.layout.role === 'server' || (await isHeldBack(installation))
+    ? undefined
+    : announceRestart(installation, host);
+
 /** Starts the agent unless it runs, and waits until its region sees it. @throws SETUP_FAILED with the cause from its log */
-export async function startAgent(installation: Installation, facts: StartFacts, host: SetupHost): Promise<void> {
+export async function startAgent(installation: Installation, facts: AgentStart, host: SetupHost): Promise<void> {
   const { layout, settings } = installation;
   const { running, wantsStart, wantsSystemd, upgrade } = facts;
-  // A move from the background to systemd restarts the agent anyway.
-  if (running !== undefined && wantsStart && (running === 'systemd' || !wantsSystemd))
-    await replaceOtherVersion(installation, running, upgrade, host);
+  let { restart } = facts;
+  if (running !== undefined && wantsStart) {
+    // A move from the background to systemd restarts the agent anyway.
+    restart = await (running === 'systemd' || !wantsSystemd
+      ? replaceOtherVersion(installation, running, upgrade, host)
+      : announceUnlessCopy(installation, host));
+  }
   await updateUnits(layout, upgrade !== undefined, host);
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
   const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
@@ -77,6 +106,7 @@ export async function startAgent(installation: Installation, facts: StartFacts, 
   }
   host.print(`Waiting until the region sees the ${layout.role} ...`);
   await untilReady(installation, { ...facts, runner }, host);
+  if (restart !== undefined) await reportLosses(installation, restart, host);
   // A unit may start another program, and an agent that was still starting has not told its version yet.
   if (wantsSystemd || running !== undefined) await requireOwnVersion(installation, runner, host);
   await awaitRejoin(installation, host);

@@ -1,0 +1,62 @@
+import type { NodeAccess, RestartLink } from '@steppe/domain/internal';
+import { Http2RpcClient, type RpcClient, type RpcMethod } from '@steppe/rpc';
+import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
+import { isSteppeError } from '@steppe/values';
+import type { NodeProof } from '../rpc/node-request.js';
+import { NodeAnnounceRestart, NodeGetRestartLosses } from '../rpc/planned-restart-methods.js';
+
+/** Longer than the RPC hold timeout, for which a server waits for a leader. */
+const CALL_TIMEOUT_MS = 7_000;
+
+/** Calls all servers at once, so that one that is off delays no restart. @throws the error that tells most */
+async function callAny<Request, Reply>(
+  method: RpcMethod<Request, Reply>,
+  request: Request,
+  { servers, rpc }: { readonly servers: readonly string[]; readonly rpc: Pick<RpcClient, 'call'> },
+): Promise<Reply> {
+  const others = new AbortController();
+  const options = { signal: others.signal, timeoutMs: CALL_TIMEOUT_MS };
+  try {
+    return await Promise.any(servers.map(async (server) => rpc.call(server, method, request, options)));
+  } catch (error) {
+    const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
+    throw errors.find(isTooOld) ?? errors[0] ?? new Error('no servers are known');
+  } finally {
+    others.abort();
+  }
+}
+
+const isTooOld = (error: unknown): boolean => isSteppeError(error, 'RPC_METHOD_UNKNOWN');
+
+async function callAsNode<Request, Reply>(
+  { nodeId, secretId, region, servers, tls }: NodeAccess,
+  method: RpcMethod<NodeProof & Request, Reply>,
+  request: Request,
+): Promise<Reply> {
+  const rpc = new Http2RpcClient(
+    {},
+    {
+      self: () => ({ role: 'client', region, id: nodeId }),
+      security: { tls: () => ({ ...tls, verifyServerHostname: true }) },
+      clock: new SystemClock(),
+      random: new SystemRandom(),
+      logger: silentLogger,
+      metrics: noMetrics,
+    },
+  );
+  try {
+    return await callAny(method, { nodeId, secretId, ...request }, { servers, rpc });
+  } finally {
+    await rpc.stop();
+  }
+}
+
+/** For commands that restart a client. It does not use the running agent, which may be of an earlier release, or hang. */
+export const RESTART_LINK: RestartLink = {
+  announce: (node) =>
+    callAsNode(node, NodeAnnounceRestart, {}).catch((error: unknown) => {
+      if (!isTooOld(error)) throw error;
+      return undefined;
+    }),
+  findLosses: (node, sinceIndex) => callAsNode(node, NodeGetRestartLosses, { sinceIndex }),
+};
