@@ -219,4 +219,6 @@ const { version } = JSON.parse(readFileSync('../../package.json', 'utf8'));
 writeFileSync(`${OUT}/installed-version.mjs`, `export default "${version}";\n`);
 // `init` and `join` install these.
 cpSync('../../packaging/systemd', `${OUT}/systemd`, { recursive: true });
+// `steppe machine` runs these on other machines.
+if (isServer) cpSync('../../packages/cli/src/machine/scripts', `${OUT}/machine-scripts`, { recursive: true });
 writeLicenses(metafiles, `${OUT}/LICENSES.txt`);

@@ -13,6 +13,9 @@ import { partsOf } from './package-parts.mjs';
 import { readPublishedModule } from './service-classes.mjs';
 import { isMerged } from './workspace.mjs';
 
+/** Shell scripts that the command line reads when it runs. */
+const SCRIPTS = 'src/machine/scripts';
+
 /**
  * Writes the files of a library package: the modules that its entries reach, as ES modules and as CommonJS, with their types.
  * @param target - an empty directory
@@ -34,6 +37,7 @@ export async function stagePackage(source, target) {
     mkdirSync(dirname(join(target, file)), { recursive: true });
     writeFileSync(join(target, file), text);
   }
+  if (existsSync(join(directory, SCRIPTS))) cpSync(join(directory, SCRIPTS), join(target, SCRIPTS), { recursive: true });
   const modules = new Map([...files].filter(([file]) => !file.endsWith('.map')));
   bundled.push(...(await writeCommonJs({ directory, modules, target })));
   copyDeclarations({ directory, entries: filesOf(entries), target, includesLibraries: merges });

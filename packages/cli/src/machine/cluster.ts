@@ -13,8 +13,9 @@ import * as v from 'valibot';
 import { warnTo } from '../app/event-printer.js';
 import { onlyCertificates, saveConnection } from '../setup/connection.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { readFacts, type MachineFacts } from './machine-facts.js';
+import { readFacts, systemLayout, type MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
+import { script } from './scripts.js';
 
 const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string() }) }) });
 
@@ -61,7 +62,10 @@ export async function connectTo({ shell }: Machine, io: CliIo): Promise<void> {
   const saved = savedConnection(io.environment);
   if (facts.server === undefined || (sharesCa(facts, saved?.caCert) && saved?.token !== '')) return;
   const { address, httpPort, region } = facts.server;
-  const token = await shell.run('read the management token', 'cat /etc/steppe/server-keys/management.token');
+  const token = await shell.run(
+    'read the management token',
+    script('inspect', ['print_file', systemLayout('server').token]),
+  );
   const [ca, tlsServerName] = [onlyCertificates(facts.ca), `server.${region}.nomad`];
   const urlOf = (host: string): string => `https://${joinHostPort(host, httpPort)}`;
   const tryHost = async (host: string): Promise<string> => {
@@ -73,7 +77,7 @@ export async function connectTo({ shell }: Machine, io: CliIo): Promise<void> {
     return host;
   };
   // Behind NAT, only the name that ssh has used leads to the machine.
-  const outer = (await shell.findHostName()) ?? address;
+  const outer = (await shell.findHost()).name ?? address;
   const reached = await tryHost(outer)
     .catch(() => (outer === address ? undefined : tryHost(address)))
     .catch(() => undefined);

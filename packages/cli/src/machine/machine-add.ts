@@ -9,10 +9,18 @@ import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { connectTo, findNodeVersion, listOtherVersions, remember, sharesCa, warnOfMissingSandbox } from './cluster.js';
-import { activateRelease, describeInstall, installPackages, installRelease, runSteppe } from './install.js';
+import { activationStep, installationSteps, runSteppe } from './install.js';
 import { readFacts } from './machine-facts.js';
-import { changeMachines, SSH_FLAGS, type Machine, type Plan } from './machines.js';
-import { chooseNode, fetchParts, packSteppe, releaseOf, steppeVersionOf, type Release } from './own-release.js';
+import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan } from './machines.js';
+import {
+  chooseNode,
+  fetchParts,
+  packSteppe,
+  releaseOf,
+  steppeVersionOf,
+  type Part,
+  type Release,
+} from './own-release.js';
 import { missingPackages, platformOf } from './requirements.js';
 import { chooseRoles, ROLE_FLAGS, setupArguments, type Roles } from './roles.js';
 
@@ -65,16 +73,18 @@ async function planAddition(machine: Machine, given: Flags, io: CliIo): Promise<
   const packages = missingPackages(destination, facts, { etcd, tasks: roles.isClient });
   if (!roles.isFirst) await checkCluster(addition);
   const release = await chooseRelease(addition);
-  const changes = [...describeInstall(machine, packages, release), ...describeSetup(addition)];
+  const name = release?.name ?? facts.current;
+  const parts: Part[] = [];
+  const plan = planOf(`On ${destination} (${facts.system}), this will:`, [
+    ...installationSteps(machine, { packages, release, parts }, io),
+    activationStep(machine, name, io),
+    { text: describeSetup(addition).join('\n  - '), run: () => (roles.isFirst ? found : join)(addition, name) },
+  ]);
   return {
-    text: [`On ${destination} (${facts.system}), this will:`, ...changes].join('\n  - '),
+    text: plan.text,
     apply: async () => {
-      const parts = release === undefined ? [] : await fetchParts(release, facts.versions, io);
-      await installPackages(machine, packages, io);
-      if (release !== undefined) await installRelease(machine, release, parts, io);
-      const name = release?.name ?? facts.current;
-      await activateRelease(machine, name, io);
-      await (roles.isFirst ? found : join)(addition, name);
+      if (release !== undefined) parts.push(...(await fetchParts(release, facts.versions, io)));
+      await plan.apply();
       const after = await readFacts(machine.shell);
       remember({ ...machine, facts: after }, io);
       // The connection to a new cluster has only just been saved.

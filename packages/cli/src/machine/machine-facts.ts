@@ -1,19 +1,33 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import { PROGRAMS_DIR, SETTINGS } from '@steppe/setup/internal';
+import { layoutOf, SETTINGS, type Layout } from '@steppe/setup/internal';
 import * as v from 'valibot';
 import type { RemoteShell } from './remote-shell.js';
+import { script } from './scripts.js';
 
 type Settings = v.InferOutput<typeof SETTINGS>;
 
 export interface MachineFacts {
   /** Such as `Debian GNU/Linux 12 (bookworm)`. */
   readonly system: string;
+  /** Of the release of Debian or Ubuntu, such as `jammy`. */
+  readonly codename: string;
+  readonly hostName: string;
   /** As `uname -sm` prints it. */
   readonly kernel: string;
   /** Empty with another C library. */
   readonly glibc: string;
   /** The names of the checks in the script that have failed. */
   readonly lacks: ReadonlySet<string>;
+  /** The room for programs; `NaN` if unknown. */
+  readonly freeBytes: number;
+  /** How far its clock is ahead of this workstation's. */
+  readonly aheadMs: number;
+  /** The version of etcd that it has, and without any, the one that apt offers. Both may be empty. */
+  readonly etcd: string;
+  readonly offeredEtcd: string;
+  readonly addresses: readonly { readonly device: string; readonly address: string }[];
+  /** The TCP ports that programs hold on all addresses. */
+  readonly usedPorts: readonly number[];
   /** Packages whose installation was interrupted. */
   readonly pendingPackages: readonly string[];
   /** The names of the directories of versions, and that of the one in use, which may be empty. */
@@ -23,39 +37,37 @@ export interface MachineFacts {
   readonly node: string;
   readonly server: Settings | undefined;
   readonly client: Settings | undefined;
+  /** Empty if absent. Unlike names and addresses, these do not repeat after a new installation. */
+  readonly serverId: string;
+  readonly nodeId: string;
   /** The CAs that its agents trust, in PEM. */
   readonly ca: string;
 }
 
 const RECORD = v.object({ settings: SETTINGS });
 
-/** It changes nothing, and needs no Node.js. The name of a rotated CA is that of `replacementOf`. */
-const SCRIPT = String.raw`set +e; exec 2>/dev/null
-fact() { echo "$1 $(base64 | tr -d '\n')"; }
-(. /etc/os-release; echo "$PRETTY_NAME") | fact system
-uname -sm | fact kernel
-getconf GNU_LIBC_VERSION | cut -d' ' -f2 | fact glibc
-{
-  for name in tar gzip flock useradd etcd ip nft mount pivot_root node; do command -v $name >/dev/null || echo $name; done
-  for name in libstdc++.so.6 libatomic.so.1; do ldconfig -p | grep -qF $name || echo $name; done
-  [ -x /bin/kill ] || echo /bin/kill
-  [ -e /etc/ssl/certs/ca-certificates.crt ] || [ -d /etc/pki ] || echo ca-certificates
-  [ -e /etc/debian_version ] || echo debian
-  [ -d /run/systemd/system ] || echo systemd
-  systemctl is-enabled --quiet steppe || systemctl is-enabled --quiet steppe-worker || echo enabled-unit
-} | fact lacks
-cat ${PROGRAMS_DIR}/pending-packages | fact pending
-ls ${PROGRAMS_DIR}/versions | fact versions
-basename "$(readlink -e ${PROGRAMS_DIR}/current)" | fact current
-"$(sed -n 's|^ExecStart=\([^ ]*/node\) .*|\1|p' /etc/systemd/system/steppe*.service | head -n 1)" -v | tr -d v | fact node
-cat /etc/steppe/server-keys/setup.json | fact server
-cat /etc/steppe/worker-keys/setup.json | fact client
-ca=/etc/steppe/server-keys/ca.pem
-rotated=/var/lib/steppe/tls/$(printf %s "$(cat $ca)" | sha256sum | cut -c 1-16).pem
-{ cat $rotated || cat $ca || cat /var/lib/steppe-worker/agent-ca.pem; } | fact ca`;
+/** Where `init` and `join` keep their files when root runs them. */
+export const systemLayout = (role: Layout['role']): Layout => {
+  const paths = Object.entries(layoutOf(role, undefined, { uid: 0, environment: {} }));
+  // The workstation may have Windows.
+  const slashed = paths.map(([key, path]) => [key, typeof path === 'string' ? path.replaceAll('\\', '/') : path]);
+  return Object.fromEntries(slashed) as Layout;
+};
 
 export async function readFacts(shell: RemoteShell): Promise<MachineFacts> {
-  const lines = (await shell.run('look at the system', SCRIPT)).split('\n').map((line) => line.split(' '));
+  const [server, client] = [systemLayout('server'), systemLayout('client')];
+  const call = [
+    'print_facts',
+    server.record,
+    client.record,
+    server.ca,
+    server.dataDir,
+    client.trustedCas,
+    client.dataDir,
+  ];
+  const lines = (await shell.run('look at the system', script('inspect', call)))
+    .split('\n')
+    .map((line) => line.split(' '));
   const text = (name: string): string =>
     Buffer.from(lines.find(([key]) => key === name)?.[1] ?? '', 'base64')
       .toString()
@@ -67,15 +79,28 @@ export async function readFacts(shell: RemoteShell): Promise<MachineFacts> {
       : decodeJson(RECORD, text(role), { subject: `setup.json of the ${role} on ${shell.destination}` }).settings;
   return {
     system: text('system') || text('kernel'),
+    codename: text('codename'),
+    hostName: text('hostName'),
     kernel: text('kernel'),
     glibc: text('glibc'),
     lacks: new Set(words('lacks')),
+    freeBytes: Number.parseInt(text('freeKib'), 10) * 1_024,
+    aheadMs: Number.parseInt(text('time'), 10) * 1_000 - Date.now(),
+    etcd: text('etcd'),
+    offeredEtcd: text('offeredEtcd'),
+    addresses: Array.from(
+      text('addresses').matchAll(/^\d+: (\S+) +inet6? ([\da-f.:]+)/gm),
+      ([, device = '', address = '']) => ({ device, address }),
+    ),
+    usedPorts: Array.from(text('listeners').matchAll(/ (?:0\.0\.0\.0|\*):(\d+) /g), ([, port]) => Number(port)),
     pendingPackages: words('pending'),
     versions: words('versions'),
     current: text('current'),
     node: text('node'),
     server: settings('server'),
     client: settings('client'),
+    serverId: text('serverId'),
+    nodeId: text('nodeId'),
     ca: text('ca'),
   };
 }

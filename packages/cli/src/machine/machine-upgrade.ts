@@ -8,8 +8,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { listOtherVersions, remember, sharesCa } from './cluster.js';
-import { activateRelease, describeInstall, installPackages, installRelease, runSteppe } from './install.js';
-import { changeMachines, SSH_FLAGS, type Machine, type Plan } from './machines.js';
+import { activationStep, installationSteps, runSteppe } from './install.js';
+import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan } from './machines.js';
 import {
   chooseNode,
   fetchParts,
@@ -30,10 +30,12 @@ const FLAGS = {
 
 type Flags = FlagValues<typeof FLAGS>;
 
-interface Step {
+interface Upgrade {
   readonly machine: Machine;
   readonly packages: readonly string[];
   readonly release: Release;
+  /** Filled before the first machine is changed. */
+  readonly parts: Part[];
 }
 
 export const machineUpgrade = defineCommand({
@@ -62,7 +64,7 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
   const steppe = await packSteppe();
   const platforms = machines.map(({ facts }) => platformOf(facts));
   let chosen = flags['node-version'];
-  const steps: Step[] = [];
+  const upgrades: Upgrade[] = [];
   for (const machine of await putInOrder(machines, flags, io)) {
     const { destination, facts } = machine;
     const installed = steppeVersionOf(facts.current);
@@ -74,16 +76,17 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
     const packages = missingPackages(destination, facts, {});
     const node = await chooseNode(chosen ?? facts.node, platforms, io);
     chosen &&= node;
-    steps.push({ machine, packages, release: releaseOf(steppe, node, platformOf(facts)) });
+    upgrades.push({ machine, packages, release: releaseOf(steppe, node, platformOf(facts)), parts: [] });
   }
-  const changed = steps.find(
+  const changed = upgrades.find(
     ({ machine: { facts }, release }) => facts.client && major(facts.node) !== major(release.node),
   );
   if (changed !== undefined)
     warnTo(io)(
       `Tasks get Node.js ${changed.release.node} at their next start. Deploy apps with compiled modules again after the upgrade.`,
     );
-  return { text: steps.map(describeStep).join('\n'), apply: () => upgradeInTurn(steps, flags, io) };
+  const turns = upgrades.map((upgrade, index) => ({ ...upgrade, ...planTurn(upgrade, index, flags, io) }));
+  return { text: turns.map(({ text }) => text).join('\n'), apply: () => upgradeInTurn(turns, io) };
 }
 
 const major = (version: string): string | undefined => version.split('.')[0];
@@ -120,37 +123,36 @@ async function askRegion(
   return { leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
 }
 
-function describeStep({ machine, packages, release }: Step, index: number): string {
+function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2m' }: Flags, io: CliIo): Plan {
+  const { machine, release } = upgrade;
   const { server, client, current } = machine.facts;
   const agents = [server && 'the server', client && 'the client'].filter(Boolean).join(' and ');
   const versions = `Steppe ${BUILD.steppeVersion} and Node.js ${release.node}`;
-  return [
-    `${index + 1}. On ${machine.destination}, this will:`,
-    ...describeInstall(machine, packages, release),
-    current === release.name
-      ? `check ${agents}, because it already has ${versions}`
-      : `restart ${agents} with ${versions}`,
-  ].join('\n  - ');
+  const args = ['upgrade', `-force=${force}`, `-timeout=${timeout}`];
+  return planOf(`${index + 1}. On ${machine.destination}, this will:`, [
+    ...installationSteps(machine, upgrade, io),
+    {
+      text:
+        current === release.name
+          ? `check ${agents}, because it already has ${versions}`
+          : `restart ${agents} with ${versions}`,
+      run: () => runSteppe(machine, { name: release.name, args }, io),
+    },
+    activationStep(machine, release.name, io),
+  ]);
 }
 
-async function upgradeInTurn(
-  steps: readonly Step[],
-  { force = false, timeout = '2m' }: Flags,
-  io: CliIo,
-): Promise<void> {
+async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], io: CliIo): Promise<void> {
   // A failed download must not leave the cluster with two versions.
-  const parts: (readonly Part[])[] = [];
-  for (const { machine, release } of steps) parts.push(await fetchParts(release, machine.facts.versions, io));
-  for (const [index, { machine, packages, release }] of steps.entries()) {
+  for (const { machine, release, parts } of turns)
+    parts.push(...(await fetchParts(release, machine.facts.versions, io)));
+  for (const [index, { machine, apply }] of turns.entries()) {
     io.writeOut(`==> ${machine.destination}\n`);
     try {
-      await installPackages(machine, packages, io);
-      await installRelease(machine, release, parts[index] ?? [], io);
-      await runSteppe(machine, { name: release.name, args: ['upgrade', `-force=${force}`, `-timeout=${timeout}`] }, io);
-      await activateRelease(machine, release.name, io);
+      await apply();
       remember(machine, io);
     } catch (error) {
-      const rest = steps.slice(index + 1).map((step) => step.machine.destination);
+      const rest = turns.slice(index + 1).map((turn) => turn.machine.destination);
       const untouched = rest.length > 0 ? ` These machines were not changed: ${rest.join(', ')}.` : '';
       throw new Error(
         `${errorMessage(error)}\nThe upgrade has stopped.${untouched} Remove the cause, and repeat this command.`,

@@ -25,19 +25,60 @@ export interface Plan {
   readonly apply: () => Promise<void>;
 }
 
+/** A change with its description, so that a plan cannot do what it has not printed. */
+export interface Step {
+  /** Continues "this will". */
+  readonly text: string;
+  readonly run: () => Promise<void>;
+}
+
+interface Session {
+  readonly flags: FlagValues<typeof SSH_FLAGS>;
+  readonly io: CliIo;
+  /** If given, a machine at which the login fails is left out. */
+  readonly onUnreachable?: (destination: string, error: unknown) => void;
+}
+
+export function planOf(title: string, given: readonly (Step | false)[]): Plan {
+  const steps = given.filter((step) => step !== false);
+  return {
+    text: [title, ...steps.map(({ text }) => text)].join('\n  - '),
+    apply: async () => {
+      for (const { run } of steps) await run();
+    },
+  };
+}
+
 /** Logs in to all machines, prints the plan for them, and applies it if the user agrees. @returns the exit code */
-export async function changeMachines(
+export function changeMachines(
   destinations: readonly string[],
-  { flags, io }: { readonly flags: FlagValues<typeof SSH_FLAGS>; readonly io: CliIo },
+  session: Session,
   makePlan: (machines: readonly [Machine, ...Machine[]]) => Promise<Plan>,
 ): Promise<number> {
+  return withMachines(destinations, session, async ([first, ...others], questions) => {
+    if (first !== undefined) await runPlan(await makePlan([first, ...others]), session, questions);
+    return 0;
+  });
+}
+
+/** Keeps a root shell on each machine while a function runs. */
+export async function withMachines<T>(
+  destinations: readonly string[],
+  { flags, io, onUnreachable }: Session,
+  use: (machines: readonly Machine[], questions: Questions) => Promise<T>,
+): Promise<T> {
   const questions = new Questions(io);
   const addresses = new Map<RemoteShell, string>();
   try {
     // All logins come first: once this process reads the terminal, it would take the answers that are meant for ssh.
     for (const destination of destinations) {
       const shell = new RemoteShell(destination, flags['ssh-option'] ?? [], io.environment);
-      addresses.set(shell, await shell.open());
+      try {
+        addresses.set(shell, await shell.open());
+      } catch (error) {
+        if (onUnreachable === undefined) throw error;
+        onUnreachable(destination, error);
+      }
     }
     const machines: Machine[] = [];
     for (const [shell, address] of addresses) {
@@ -45,19 +86,20 @@ export async function changeMachines(
       await shell.becomeRoot((isRetry) => askPassword(destination, isRetry, questions, io));
       machines.push({ destination, shell, address, facts: await readFacts(shell) });
     }
-    const [first, ...others] = machines;
-    if (first === undefined) return 0;
-    const plan = await makePlan([first, ...others]);
-    io.writeOut(`${plan.text}\n`);
-    if (flags['dry-run'] === true) return 0;
-    if (io.isInputTerminal === true && flags.yes !== true && !isYes(await questions.ask('Continue? [y/N] ')))
-      throw new Error('Cancelled.');
-    await plan.apply();
-    return 0;
+    return await use(machines, questions);
   } finally {
     for (const shell of addresses.keys()) shell.close();
     await questions.close();
   }
+}
+
+/** Prints a plan, and applies it unless this is a dry run or the user declines. */
+export async function runPlan(plan: Plan, { flags, io }: Session, questions: Questions): Promise<void> {
+  io.writeOut(`${plan.text}\n`);
+  if (flags['dry-run'] === true) return;
+  if (io.isInputTerminal === true && flags.yes !== true && !isYes(await questions.ask('Continue? [y/N] ')))
+    throw new Error('Cancelled.');
+  await plan.apply();
 }
 
 /** No answer is reused, because one machine must not learn the password of another. */

@@ -4,8 +4,9 @@ import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';
 import type { Readable, Writable } from 'node:stream';
 import { UsageError } from '../shared/command.js';
+import { readScript, script } from './scripts.js';
 
-interface Step {
+interface Streams {
   /** The script must read exactly these bytes. */
   readonly input?: AsyncIterable<Uint8Array>;
   /** Gets the output, instead of the caller. */
@@ -13,6 +14,31 @@ interface Step {
 }
 
 const MAX_KEPT_LINES = 200;
+const LOG_IN = 'log in';
+const LOGIN_REMEDY =
+  'Log in once with ssh itself. A new machine may still be starting, or want another user or a new password.';
+
+const readLoop = (): string => readScript('loop').trim().split('\n').at(-1) ?? '';
+
+/** @param options - for `ssh -o`. @throws UsageError */
+export function sshArguments(destination: string, options: readonly string[]): readonly string[] {
+  // The first value of an option counts.
+  const all = [...options, 'ConnectTimeout=30', 'ServerAliveInterval=20', 'RemoteCommand=none'];
+  return ['-T', ...all.flatMap((option) => ['-o', option]), ...destinationArguments(destination)];
+}
+
+function destinationArguments(destination: string): readonly string[] {
+  if (!/^[\w[][\w.@:/%[\]-]*$/.test(destination) || /@(?::\d*)?$/.test(destination))
+    throw new UsageError(`${JSON.stringify(destination)} is not a destination such as root@10.0.0.11 or me@host:2222`);
+  const port = /(?:^(?:ssh:\/\/)?[^:]+|\]):(\d+)$/.exec(destination)?.[1];
+  if (port !== undefined && (Number(port) < 1 || Number(port) > 65_535))
+    throw new UsageError(`The port of ${destination} must be from 1 to 65535`);
+  // Some versions of `ssh` take no address in brackets, not even in a URL.
+  const [, user = '', address] = /^(?:ssh:\/\/)?([^[]*@)?\[([^\]]+)\](?::\d+)?$/.exec(destination) ?? [];
+  if (address !== undefined) return [...(port === undefined ? [] : ['-p', port]), '--', `${user}${address}`];
+  // `ssh` takes a port only in a URL.
+  return ['--', port === undefined || destination.startsWith('ssh://') ? destination : `ssh://${destination}`];
+}
 
 /**
  * A shell on another machine. One connection serves all steps, so that `ssh` and `sudo` ask only once, also on Windows, whose
@@ -30,20 +56,10 @@ export class RemoteShell {
 
   /** @param options - for `ssh -o` */
   constructor(destination: string, options: readonly string[], environment: Environment) {
-    if (!/^[\w[][\w.@:/%[\]-]*$/.test(destination) || /@(?::\d*)?$/.test(destination))
-      throw new UsageError(
-        `${JSON.stringify(destination)} is not a destination such as root@10.0.0.11 or me@host:2222`,
-      );
-    const port = Number(/(?:^(?:ssh:\/\/)?[^:]+|\]):(\d+)$/.exec(destination)?.[1] ?? 22);
-    if (port < 1 || port > 65_535) throw new UsageError(`The port of ${destination} must be from 1 to 65535`);
-    // `ssh` takes a port, or an address in brackets, only in a URL.
-    const isUrl = !destination.startsWith('ssh://') && /^[^:]+:\d+$|\]/.test(destination);
-    // The first value of an option counts.
-    const all = [...options, 'ConnectTimeout=30', 'ServerAliveInterval=20', 'RemoteCommand=none'];
     this.destination = destination;
-    this.#args = ['-T', ...all.flatMap((option) => ['-o', option]), '--', isUrl ? `ssh://${destination}` : destination];
+    this.#args = sshArguments(destination, options);
     this.#env = { ...environment, STEPPE_SUDO_PASSWORD: undefined };
-    this.#ssh = startProgram('ssh', [...this.#args, this.#loop], {
+    this.#ssh = startProgram('ssh', [...this.#args, `sh -ec '${readLoop()}' ${this.#mark}`], {
       env: this.#env,
       stdio: ['pipe', 'pipe', 'inherit'],
     });
@@ -54,33 +70,29 @@ export class RemoteShell {
 
   /** Waits for the login. @returns the machine's own address of the connection */
   async open(): Promise<string> {
-    await this.#read('log in');
-    return (await this.run('log in', 'echo "$SSH_CONNECTION"')).split(' ')[2] ?? '';
+    await this.#read(LOG_IN);
+    return (await this.run(LOG_IN, script('session', ['print_connection']))).split(' ')[2] ?? '';
   }
 
-  /** The name that the user's configuration of `ssh` has for the machine. */
-  async findHostName(): Promise<string | undefined> {
+  /** The name that the user's configuration of `ssh` has for the machine, and whether only another host resolves it. */
+  async findHost(): Promise<{ readonly name: string | undefined; readonly isProxied: boolean }> {
     const { stdout } = await captureProgram('ssh', ['-G', ...this.#args], { env: this.#env, timeoutMs: 30_000 });
-    return /^hostname (\S+)/m.exec(stdout.toString())?.[1];
+    const text = stdout.toString();
+    return { name: /^hostname (\S+)/m.exec(text)?.[1], isProxied: /^proxy(?:jump|command) (?!none$)/m.test(text) };
   }
 
   /** @param askPassword - called whenever `sudo` asks */
   async becomeRoot(askPassword: (isRetry: boolean) => Promise<string>): Promise<void> {
-    this.#send(`if [ "$(id -u)" != 0 ]; then
-      command -v sudo >/dev/null || { echo 'It has no sudo. Log in as root, or install sudo.'; exit 1; }
-      exec sudo -S -p '${this.#mark}?\n' ${this.#loop}
-    fi`);
+    this.#send(script('session', ['become_root', readLoop()]));
     let attempts = 0;
     await this.#read('become root', undefined, () => askPassword((attempts += 1) > 1));
-    // Without SUDO_UID, `init` saves the management token only for root.
-    this.#send(`cd /; umask 022; unset SUDO_UID SUDO_GID XDG_CONFIG_HOME
-      HOME=~root; export HOME LC_ALL=C STEPPE_OVER_SSH=1 PATH="$PATH:/usr/local/bin:/usr/sbin:/sbin"`);
+    this.#send(script('session', ['prepare']));
     await this.#read('become root');
   }
 
   /** Runs a script with `sh -e`. @param purpose - continues "Could not" @returns the end of its output */
-  async run(purpose: string, script: string, { input, onLine }: Step = {}): Promise<string> {
-    this.#send(`(${script}\n)${input === undefined ? ' </dev/null' : ''}`);
+  async run(purpose: string, text: string, { input, onLine }: Streams = {}): Promise<string> {
+    this.#send(`(${text}\n)${input === undefined ? ' </dev/null' : ''}`);
     for await (const chunk of input ?? []) {
       if (await new Promise<unknown>((resolve) => void this.#ssh.stdin.write(chunk, resolve))) break;
     }
@@ -91,16 +103,11 @@ export class RemoteShell {
     this.#ssh.stdin.end();
   }
 
-  /** It has nothing that a login shell such as fish or csh would change. */
-  get #loop(): string {
-    return `sh -ec 'exec 2>&1; while echo; echo ${this.#mark}; read -r line; do script=$(echo "$line" | base64 -d); eval "$script"; done'`;
+  #send(text: string): void {
+    this.#ssh.stdin.write(`${Buffer.from(text).toString('base64')}\n`);
   }
 
-  #send(script: string): void {
-    this.#ssh.stdin.write(`${Buffer.from(script).toString('base64')}\n`);
-  }
-
-  async #read(purpose: string, onLine?: Step['onLine'], answer?: () => Promise<string>): Promise<string> {
+  async #read(purpose: string, onLine?: Streams['onLine'], answer?: () => Promise<string>): Promise<string> {
     const kept: string[] = [];
     for (;;) {
       const { value: line } = await this.#lines.next();
@@ -118,6 +125,7 @@ export class RemoteShell {
     if (end !== null && typeof end === 'object')
       return `Cannot start ssh (${end.message}). Install the client of OpenSSH.`;
     const cause = end === 255 || end === null ? ', because the SSH connection has failed' : '';
-    return [`Could not ${purpose} on ${this.destination}${cause}.`, ...output].join('\n  ');
+    const remedy = purpose === LOG_IN ? [LOGIN_REMEDY] : [];
+    return [`Could not ${purpose} on ${this.destination}${cause}.`, ...output, ...remedy].join('\n  ');
   }
 }

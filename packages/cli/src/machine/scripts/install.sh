@@ -1,0 +1,138 @@
+#!/bin/sh
+# The steps that change a machine.
+
+# Only steps that end by themselves take the lock, because a machine may not notice a dead connection for hours.
+lock() {
+  mkdir -p "$PROGRAMS/versions"
+  cd "$PROGRAMS" || exit
+  (umask 077; : >>lock)
+  exec 9>>lock
+  flock -n 9 || { echo 'Waiting for a step of another run ...'; flock 9; }
+}
+
+# Apt waits for only one of its locks, and dpkg for none. They are locks of fcntl, which flock cannot test.
+is_apt_busy() {
+  for file in $APT_LOCKS; do
+    inode=$(stat -c %i "$file" 2>/dev/null) || continue
+    ! grep -q "^[0-9]*: [A-Z]* .*:$inode " /proc/locks || return 0
+  done
+  return 1
+}
+
+# SECONDS
+await_apt() {
+  is_apt_busy || return 0
+  echo 'Waiting for another installation of packages, such as the first updates of a new machine ...'
+  end=$(($(date +%s) + $1))
+  while is_apt_busy; do
+    [ "$(date +%s)" -lt "$end" ] || { echo 'It has not ended. Repeat this command when it has.'; exit 1; }
+    sleep 1
+  done
+}
+
+# SECONDS PACKAGE...
+install_packages() {
+  lock
+  seconds=$1
+  shift
+  echo "$@" >pending-packages
+  sync pending-packages
+  export DEBIAN_FRONTEND=noninteractive NEEDRESTART_SUSPEND=1
+  # Another program may take a lock between two commands.
+  for attempt in 1 2 3; do
+    await_apt "$seconds"
+    # With its output in a file, dpkg survives the end of the connection. One broken source need not stop the installation.
+    {
+      dpkg --configure -a
+      apt-get -q update
+      apt-get -qy -o DPkg::Lock::Timeout=300 --no-install-recommends --no-remove install "$@"
+    } >apt.log 2>&1 9>&- && break
+    [ "$attempt" != 3 ] || { tail -n 15 apt.log; exit 1; }
+  done
+  rm pending-packages
+}
+
+mask_etcd() { systemctl mask etcd.service >/dev/null 2>&1; }
+
+# The task supervisor and tasks outlive an agent, and keep its version. A rename first, so that no half of one remains.
+prune() {
+  for version in versions/*; do
+    # shellcheck disable=SC3013 # Every shell of Linux has -ef.
+    if [ ! -d "$version" ] || [ "$version" -ef current ] || [ "$version" -ef previous ]; then continue; fi
+    if printf '%s\n' "$UNITS"/steppe*.service /proc/[0-9]*/maps /proc/[0-9]*/mountinfo |
+      xargs grep -lsF "/$version/" | grep -q .; then continue; fi
+    rm -rf staged.old
+    mv "$version" staged.old
+    sync versions
+    rm -rf staged.old
+    echo "Removed $PROGRAMS/$version, which nothing uses."
+  done
+}
+
+# STAGED [VERSION WITH THE SAME NODE.JS]
+stage() {
+  lock
+  rm -rf staged.*
+  mkdir "$1"
+  # A copy and no hard link, so that the executable of a process tells which directory it needs.
+  [ -z "${2:-}" ] || cp -a "versions/$2/node" "$1/"
+  prune
+}
+
+# STAGED DIRECTORY SIZE SHA256 LEVELS_TO_STRIP. Reads exactly SIZE bytes.
+unpack() {
+  staged=$PROGRAMS/${1:?}
+  cd "$staged" || exit
+  # A failure must not leave the disk full.
+  trap '' PIPE
+  trap 'rm -rf "$staged"' EXIT
+  head -c "$3" >archive
+  echo "$4  archive" | sha256sum -c --quiet
+  mkdir -p "$2"
+  tar -xzmf archive --no-same-owner --no-same-permissions --strip-components="$5" -C "$2"
+  rm archive
+  trap - EXIT
+}
+
+# STAGED VERSION LAUNCHER MANIFEST. The directory of a version appears complete and flushed, and is never changed.
+finish_version() {
+  lock
+  printf '%s\n' "$3" >"$1/run"
+  chmod 755 "$1/run"
+  printf '%s\n' "$4" >"$1/package.json"
+  # With SELinux, systemd does not let a program with the label of a library compile code.
+  ! command -v restorecon >/dev/null || restorecon -R "$PROGRAMS/$1" || echo 'restorecon has failed. Going on.'
+  "$1/node/bin/node" "$1/steppe/main.mjs" version >/dev/null
+  sync -f "$1"
+  mv -T "$1" "versions/$2"
+  sync versions
+}
+
+link() {
+  ln -sfT "$1" "$2.new"
+  mv -T "$2.new" "$2"
+}
+
+# VERSION. Units name their version in full, so this changes only the commands.
+activate() {
+  lock
+  # shellcheck disable=SC3013 # Every shell of Linux has -ef.
+  if [ -e current ] && ! [ current -ef "versions/$1" ]; then link "$(readlink current)" previous; fi
+  link "versions/$1" current
+  mkdir -p "$COMMANDS"
+  for name in steppe steppe-worker; do link "$PROGRAMS/current/run" "$COMMANDS/$name"; done
+  command -v node >/dev/null || for name in npm npx node; do link "$PROGRAMS/current/node/bin/$name" "$COMMANDS/$name"; done
+  sync . "$COMMANDS"
+  prune
+}
+
+# VERSION INPUT ARGUMENT... `printf` is part of the shell, so no process has the input as an argument.
+run_steppe() {
+  lock
+  program=$PROGRAMS/versions/$1/run input=$2
+  shift 2
+  cd /
+  printf '%s\n' "$input" | "$program" "$@" 9>&-
+}
+
+"$@"
