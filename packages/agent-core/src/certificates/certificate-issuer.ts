@@ -9,6 +9,7 @@ import {
   openCa,
 } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
+import { OUTER_ADDRESS_TAG, outerEndpoint } from '@steppe/domain/internal';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { errorMessage, SteppeError } from '@steppe/values';
 import type { X509Certificate } from 'node:crypto';
@@ -100,7 +101,13 @@ export class CertificateIssuer implements Startable, Reloadable {
       const authority = await this.authority();
       const ca = issuerIn(authority.certificate, await readPem('tls.cert_file', tls.certFile));
       if (ca === undefined) return { problem: 'no CA in tls.ca_file has signed tls.cert_file' };
-      return { address: advertise.http, pin: caPin(ca), issuerPin: issuingCaOf(authority).pin };
+      const outerAddress = outerEndpoint(advertise.http, { [OUTER_ADDRESS_TAG]: advertise.outer ?? '' });
+      return {
+        address: advertise.http,
+        ...(outerAddress && { outerAddress }),
+        pin: caPin(ca),
+        issuerPin: issuingCaOf(authority).pin,
+      };
     } catch (error) {
       return { problem: errorMessage(error) };
     }
@@ -115,7 +122,11 @@ export function issuingCaOf(authority: CertificateAuthority): IssuingCa {
 
 /** The names of a server's role and of its advertised addresses. */
 export const neededNames = ({ region, advertise }: AgentConfig): Names =>
-  agentNames('server', region, [advertise.http, advertise.rpc, advertise.serf].map(hostOf));
+  agentNames(
+    'server',
+    region,
+    [advertise.http, advertise.rpc, advertise.serf, ...(advertise.outer ? [advertise.outer] : [])].map(hostOf),
+  );
 
 /** @param address - a host with or without a port; an IPv6 address with a port is in brackets */
 export const hostOf = (address: string): string =>

@@ -21,6 +21,8 @@ export interface IssuedCertificate {
 export type JoinEndpoint =
   | {
       readonly address: string;
+      /** The same for hosts outside its network, if that differs. */
+      readonly outerAddress?: string;
       readonly pin: string;
       /** The pin of the CA with which it issues certificates. Earlier releases send none. */
       readonly issuerPin?: string;

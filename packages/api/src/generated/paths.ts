@@ -2692,6 +2692,8 @@ export interface NewJoinToken {
   NodeClass?: string;
   /** The pool that its clients are admitted to; empty for servers. */
   NodePool: string;
+  /** The same for machines outside its network, if that differs. */
+  OuterAddress?: string;
   RevokeTime: string | null;
   Role: 'server' | 'client';
   Status: 'active' | 'expired' | 'revoked';

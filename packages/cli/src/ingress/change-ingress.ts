@@ -1,6 +1,6 @@
 import type { ApiClient, Node } from '@steppe/api';
 import type { IngressSession } from '@steppe/apps/internal';
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
 import type { FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { BlockList, isIPv6 } from 'node:net';
@@ -60,7 +60,7 @@ export async function changeIngress(
 }
 
 function printEnabled(namespaces: readonly string[], node: Node, { flags, io }: Context): void {
-  const address = node.Attributes?.['unique.network.ip-address'] ?? '';
+  const address = node.Attributes?.[OUTER_ADDRESS_ATTRIBUTE] ?? node.Attributes?.['unique.network.ip-address'] ?? '';
   io.writeOut(
     `\n${oneLine(`The ingress ${flags.detach === true ? 'will serve' : 'serves'} the namespaces ${namespaces.join(', ')}. Point their domains at the node ${node.Name} (${address}), and open its ports 80 and 443.`)}\n`,
   );

@@ -55,6 +55,10 @@ export const joinTokenCreate = defineCommand({
       io.writeError(`Run this on each new ${role}:\n\n`);
     }
     io.writeOut(output ?? `${command}\n`);
+    if (output === undefined && role === 'client' && token.OuterAddress !== undefined)
+      io.writeError(
+        `\nOutside the network of the servers, use the address ${shellWord(token.OuterAddress)} instead.\n`,
+      );
     return 0;
   },
 });

@@ -2,7 +2,7 @@ import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { certificatesIn } from '@steppe/certificates/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { createFileSync } from '@steppe/runtime/internal';
-import { importConnection, parseServers, type PortableConnection } from '@steppe/setup/internal';
+import { importConnection, outerServersIn, parseServers, type PortableConnection } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import * as v from 'valibot';
@@ -48,6 +48,7 @@ const EXPORTED = v.object({
     ),
     [],
   ),
+  outerServers: v.optional(v.unknown()),
   tlsServerName: v.optional(v.string(), ''),
   token: v.optional(v.string(), ''),
   ca: v.pipe(
@@ -104,7 +105,8 @@ export const connectionImport = defineCommand({
       throw new Error(
         `${path === '-' ? 'The input' : path} is not the complete output of \`steppe connection export\`.`,
       );
-    saveConnection(connection, io);
+    const { outerServers, ...rest } = connection;
+    saveConnection({ ...rest, ...outerServersIn(outerServers, rest.servers) }, io);
     return 0;
   },
 });
@@ -131,14 +133,14 @@ async function describeCluster(flags: FlagValues<typeof FLAGS>, io: CliIo): Prom
   if (tlsServerName.startsWith('client.')) {
     throw new Error('This connection leads to a client agent, which would see the token. Export that of a server.');
   }
-  const servers = savedFor(options.address, io.environment)?.servers ?? [];
+  const { servers = [], outerServers } = savedFor(options.address, io.environment) ?? {};
   const address = [options.address, ...servers].find((url) => !isLocal(url)) ?? options.address;
   if (isLocal(address)) io.writeError(`Warning: ${address} works only on this machine\n`);
   const unsaved = unsavedFlags(options);
   if (unsaved.length > 0) io.writeError(`Warning: not exported, so its user still needs: ${unsaved.join(', ')}\n`);
   const ca = caCert === '' ? '' : onlyCertificates(await readText(caCert, io));
   if (caCert !== '' && ca === '') throw new Error(`${caCert} has no certificate`);
-  return { address, servers, tlsServerName, ca };
+  return { address, servers, ...(outerServers && { outerServers }), tlsServerName, ca };
 }
 
 const isLocal = (url: string): boolean => /^(?:localhost$|127\.|\[::1\])/.test(new URL(url).hostname);

@@ -103,7 +103,8 @@ export const isAddressGiven = ({ flags, io }: ConnectionSource): boolean =>
 export function savedFor(address: string, environment: CliIo['environment']): SavedConnection | undefined {
   try {
     const saved = savedConnection(environment);
-    const known = saved === undefined ? [] : [saved.address, ...(saved.servers ?? [])];
+    const known =
+      saved === undefined ? [] : [saved.address, ...(saved.servers ?? []), ...Object.values(saved.outerServers ?? {})];
     return known.some((each) => new URL(each).href === new URL(address).href) ? saved : undefined;
   } catch {
     // Whoever names an address does not depend on the file.

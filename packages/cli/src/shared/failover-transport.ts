@@ -3,24 +3,29 @@ import { NodeTransport, type ConnectionOptions } from '@steppe/api/node';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { abortable, withSignals } from '@steppe/runtime/internal';
 import type { SavedConnection } from '@steppe/setup';
-import { connectionFile, parseServers, rememberServers } from '@steppe/setup/internal';
+import { addressesOf, connectionFile, outerServersIn, parseServers, rememberServers } from '@steppe/setup/internal';
 import { channel } from 'node:diagnostics_channel';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { readBody } from './read-body.js';
 
 /** The saved address is preferred, because some commands are about the agent that answers. */
 const HEAD_START_MS = 1_000;
+/** Of the saved address over the other address of the same server, which then usually gets no connection. */
+const OWN_HEAD_START_MS = 150;
 const PROBE_TIMEOUT_MS = 5_000;
 const MAX_PROBE_BYTES = 65_536;
 const MAX_ATTEMPTS = 3;
 const EXCHANGES = channel('steppe:api:exchange');
 const clock = new SystemClock();
 
-interface Probe {
+interface Servers extends Pick<SavedConnection, 'outerServers'> {
+  readonly servers: readonly string[];
+}
+
+interface Probe extends Servers {
   readonly address: string;
   readonly failure?: ConnectionFailed;
   readonly hasLeader: boolean;
-  readonly servers: readonly string[];
 }
 
 /**
@@ -34,7 +39,7 @@ export class FailoverTransport implements Transport {
   readonly #warn: (text: string) => void;
   /** Whether TLS proves that an address is a server's. Otherwise the token goes only to the saved one. */
   readonly #verifiesServers: boolean;
-  #servers: readonly string[];
+  #known: Servers;
   #choice: Promise<string> | undefined;
 
   constructor(options: ConnectionOptions, saved: SavedConnection, warn: (text: string) => void) {
@@ -47,7 +52,8 @@ export class FailoverTransport implements Transport {
       !options.tlsSkipVerify &&
       options.caCert === saved.caCert &&
       options.tlsServerName === saved.tlsServerName;
-    this.#servers = this.#verifiesServers ? (saved.servers ?? []) : [];
+    const { servers = [], outerServers } = this.#verifiesServers ? saved : {};
+    this.#known = { servers, ...outerServersIn(outerServers, servers) };
   }
 
   send(request: ApiRequest): Promise<ApiResponse> {
@@ -77,7 +83,7 @@ export class FailoverTransport implements Transport {
         if (!(error instanceof ConnectionFailed) || signal?.aborted === true) throw error;
         if (this.#choice === choice) this.#choice = undefined;
         const isSafe = isRead || error.isUnsent;
-        if (address !== undefined && isSafe && !isStream && this.#servers.length > 1 && attempt < MAX_ATTEMPTS)
+        if (address !== undefined && isSafe && !isStream && this.#known.servers.length > 1 && attempt < MAX_ATTEMPTS)
           continue;
         const failure = this.#explain(error, !isSafe && this.#verifiesServers);
         EXCHANGES.publish({ transport: this, request, failure });
@@ -86,28 +92,42 @@ export class FailoverTransport implements Transport {
     }
   }
 
-  #addresses(): readonly string[] {
-    return [...new Set([this.#options.address, ...this.#servers])];
+  /** The addresses of each server. The saved one is the very first. */
+  #routes(): readonly (readonly string[])[] {
+    const { address } = this.#options;
+    const { servers, outerServers } = this.#known;
+    const routes = servers.map((inner) => [inner, outerServers?.[inner] ?? []].flat());
+    const own = routes.filter((route) => route.includes(address));
+    return [[...new Set([address, ...own.flat()])], ...routes.filter((route) => !own.includes(route))];
   }
 
   /** A server's time counts from the next turn, because a slow machine can spend seconds of this one on preparing TLS. */
   async #choose(): Promise<string> {
     const { address: preferred, environment } = this.#options;
     const end = new AbortController();
-    const first = this.#probe(preferred, end.signal);
-    const headStart = nextTurn().then(() => sleep(clock, HEAD_START_MS, { signal: end.signal }));
-    const early = await Promise.race([first, headStart.then(() => undefined)]);
-    const others = early?.hasLeader === true ? [] : this.#addresses().slice(1);
-    const probes = [first, ...others.map((address) => this.#probe(address, end.signal))];
-    const chosen = await bestOf(probes).finally(() => end.abort());
+    const [own = [], ...routes] = this.#routes();
+    const wait = (ms: number): Promise<undefined> =>
+      nextTurn().then(() => sleep(clock, ms, { signal: end.signal }).then(() => undefined));
+    const saved = this.#probe(preferred, end.signal);
+    const probeTwin = async (address: string): Promise<Probe> => {
+      const known = await Promise.race([saved, wait(OWN_HEAD_START_MS)]);
+      return known !== undefined && known.failure === undefined ? known : this.#probe(address, end.signal);
+    };
+    const first = firstAnswer([saved, ...own.slice(1).map(probeTwin)]);
+    const early = await Promise.race([first, wait(HEAD_START_MS)]);
+    const others = early?.hasLeader === true ? [] : routes;
+    const probes = others.map((route) => firstAnswer(route.map((address) => this.#probe(address, end.signal))));
+    const chosen = await bestOf([first, ...probes]).finally(() => end.abort());
     if (chosen.failure !== undefined) throw chosen.failure;
-    if (chosen.address !== preferred) {
+    if (!own.includes(chosen.address)) {
       const reason = early !== undefined && early.failure === undefined ? 'knows no leader' : 'does not answer';
       this.#warn(`${new URL(preferred).origin} ${reason}; using ${chosen.address}`);
     }
     if (chosen.hasLeader && chosen.servers.length > 0) {
-      this.#servers = chosen.servers;
-      rememberServers(this.#saved, chosen.servers, environment);
+      // A server of an earlier release does not tell the outer addresses of the others.
+      const { servers, outerServers = this.#known.outerServers } = chosen;
+      this.#known = { servers, ...outerServersIn(outerServers, servers) };
+      rememberServers(this.#saved, this.#known, environment);
     }
     return chosen.address;
   }
@@ -120,7 +140,9 @@ export class FailoverTransport implements Transport {
         const response = await transport.send({ method: 'GET', path: '/v1/status/leader?stale', headers: {}, signal });
         const leader = await readBody(response.body, MAX_PROBE_BYTES).then(String, () => '');
         const servers = parseServers(response.header('x-steppe-servers') ?? '');
-        return { address, hasLeader: response.status === 200 && /^"[^"]/.test(leader), servers };
+        const pairs = (response.header('x-steppe-outer-servers') ?? '').split(' ').map((pair) => pair.split('='));
+        const outer = outerServersIn(Object.fromEntries(pairs), servers);
+        return { address, hasLeader: response.status === 200 && /^"[^"]/.test(leader), servers, ...outer };
       } catch (error) {
         if (!(error instanceof ConnectionFailed)) throw error;
         const message = signal.aborted
@@ -135,7 +157,9 @@ export class FailoverTransport implements Transport {
   }
 
   #explain({ message, cause, isUnsent, advice = '' }: ConnectionFailed, isInDoubt: boolean): ConnectionFailed {
-    const addresses = this.#addresses().map((address) => new URL(address).origin);
+    const addresses = addressesOf({ ...this.#known, address: this.#options.address }).map(
+      (address) => new URL(address).origin,
+    );
     const source = `The saved connection ${this.file} names ${addresses.join(', ')}.`;
     const remedy =
       advice === '' || advice.includes('-address')
@@ -146,11 +170,18 @@ export class FailoverTransport implements Transport {
   }
 }
 
-/** The quickest server that knows a leader, or else the first that answers, or else the first. */
-function bestOf(probes: readonly Promise<Probe>[]): Promise<Probe> {
+/** The quickest that is good, or else the first that answers, or else the first. */
+function quickest(probes: readonly Promise<Probe>[], isGood: (probe: Probe) => boolean): Promise<Probe> {
   const fallback = Promise.all(probes).then((all) =>
     all.reduce((best, probe) => (best.failure !== undefined && probe.failure === undefined ? probe : best)),
   );
-  const led = probes.map((pending) => pending.then((probe) => (probe.hasLeader ? probe : fallback)));
-  return Promise.race([...led, fallback]);
+  const good = probes.map((pending) => pending.then((probe) => (isGood(probe) ? probe : fallback)));
+  return Promise.race([...good, fallback]);
 }
+
+/** Of several servers. */
+const bestOf = (probes: readonly Promise<Probe>[]): Promise<Probe> => quickest(probes, ({ hasLeader }) => hasLeader);
+
+/** Of the addresses of one server. */
+const firstAnswer = (probes: readonly Promise<Probe>[]): Promise<Probe> =>
+  quickest(probes, ({ failure }) => failure === undefined);

@@ -268,7 +268,7 @@ export class NodeSession {
     rebalancer.observe({ nodeCount });
     if (region.mismatch === undefined) {
       this.#allocWatch?.compare(reply.allocIndex);
-      if (servers.length > 0) void discovery.adopt(servers, this.#lifetime);
+      if (servers.length > 0) void discovery.adopt(servers, this.#lifetime, reply.outerServers);
     } else if (contact.isHeartbeat && reply.region?.epoch === region.seenEpoch) void this.#leaveForeignServer();
     for (const listener of this.#contactListeners) listener();
   }

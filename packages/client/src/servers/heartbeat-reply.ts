@@ -16,6 +16,7 @@ const CHECKED = v.object({
   firstHeartbeatWithinMs: v.nullish(delay(0)),
   nodeCount: v.pipe(INTEGER, v.minValue(0)),
   servers: v.array(v.unknown()),
+  outerServers: v.optional(v.record(v.string(), v.unknown())),
   region: v.optional(v.object({ id: v.string(), epoch: v.string(), index: INTEGER, history: v.optional(HISTORY) })),
 });
 
@@ -32,5 +33,10 @@ export function checkHeartbeatReply(server: string, reply: HeartbeatReply): Hear
     );
   }
   // One invalid address must not make the other servers unusable.
-  return { ...reply, servers: reply.servers.filter(isServerAddress) };
+  const outer = Object.entries(reply.outerServers ?? {}).filter(([, address]) => isServerAddress(address));
+  return {
+    ...reply,
+    servers: reply.servers.filter(isServerAddress),
+    ...(reply.outerServers && { outerServers: Object.fromEntries(outer) }),
+  };
 }

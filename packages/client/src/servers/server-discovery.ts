@@ -9,6 +9,7 @@ import { resolveServerAddress, type HostResolver } from './server-address.js';
 import type { ServerFinder } from './server-finder.js';
 import type { ServerLink } from './server-link.js';
 import type { ServerList } from './server-list.js';
+import { ServerRoutes, type OuterServers } from './server-routes.js';
 
 export interface ServerDiscoveryOptions {
   /** Returns the configured servers. */
@@ -42,6 +43,9 @@ const MAX_UNUSABLE = 1_000;
 export class ServerDiscovery {
   readonly #options: ServerDiscoveryOptions;
   readonly #deps: ServerDiscoveryDeps;
+  readonly #routes: ServerRoutes;
+  /** Counts the lists that the servers have sent. */
+  #adoptions = 0;
   /** The servers that have failed since one last worked. */
   readonly #failed = new Set<string>();
   /** The addresses that have been logged as unusable since they last resolved. */
@@ -56,6 +60,7 @@ export class ServerDiscovery {
   constructor(options: ServerDiscoveryOptions, deps: ServerDiscoveryDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#routes = new ServerRoutes(deps);
   }
 
   get remembered(): RememberedServers {
@@ -81,9 +86,24 @@ export class ServerDiscovery {
    * Takes the addresses that the servers advertise, but moves to one only once it has answered. Until then the node keeps
    * the address that works, which may be that of a NAT gateway or a load balancer. Never rejects.
    */
-  async adopt(advertised: readonly string[], lifetime: Lifetime): Promise<void> {
-    const { clock, link, logger, remembered, servers } = this.#deps;
-    remembered.remember(advertised);
+  async adopt(servers: readonly string[], lifetime: Lifetime, outerServers?: OuterServers): Promise<void> {
+    const { link, remembered } = this.#deps;
+    this.#adoptions += 1;
+    // A search tries both addresses, so it also finds the servers after a network has failed.
+    remembered.remember([...servers, ...servers.flatMap((server) => outerServers?.[server] ?? [])]);
+    if (outerServers === undefined) return this.#moveTo(servers, lifetime);
+    const adoption = this.#adoptions;
+    const answers = (server: string): Promise<boolean> =>
+      link.ping(server, lifetime).then(
+        () => true,
+        () => false,
+      );
+    const chosen = await this.#routes.choose({ servers, outerServers, working: this.#working }, answers);
+    if (adoption === this.#adoptions && !lifetime.signal.aborted) await this.#moveTo(chosen, lifetime);
+  }
+
+  async #moveTo(advertised: readonly string[], lifetime: Lifetime): Promise<void> {
+    const { clock, link, logger, servers } = this.#deps;
     const ping = (server: string): Promise<string> => link.ping(server, lifetime).then(() => server);
     const rebalance = (): Promise<void> => servers.rebalance((server) => ping(server).then(Boolean, () => false));
     if (advertised.includes(this.#working)) {
@@ -105,7 +125,8 @@ export class ServerDiscovery {
       logger.warn('no server answers at its advertised address; keeping the address that works', {
         advertised: key,
         address: this.#working,
-        advice: 'behind NAT or a load balancer this is expected; otherwise correct advertise.rpc of the servers',
+        advice:
+          'behind a load balancer this is expected; behind NAT set advertise.outer of the servers; otherwise correct their advertise.rpc',
       });
     }
   }

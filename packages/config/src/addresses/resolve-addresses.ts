@@ -61,7 +61,15 @@ function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string):
     // Only servers take part in gossip.
     serf: config.server.enabled ? advertiseOf('serf') : config.advertise.serf,
   };
-  return { ...config, bindAddr, addresses, advertise };
+  // A server with a public card beside its private one answers on both.
+  const addsOuter =
+    outer !== '' &&
+    config.server.enabled &&
+    config.addresses.http === '' &&
+    ![outer, '::', ...(isIPv6(outer) ? [] : ['0.0.0.0'])].includes(bindAddr) &&
+    interfaces().some(({ address }) => address === outer);
+  const http = addsOuter ? `${addresses.http} ${outer}` : addresses.http;
+  return { ...config, bindAddr, addresses: { ...addresses, http }, advertise };
 }
 
 function defaultAdvertise(name: string, bind: string, devMode: boolean, interfaces: Interfaces): string {

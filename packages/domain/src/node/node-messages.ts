@@ -61,6 +61,8 @@ export interface HeartbeatReply {
   readonly allocIndex?: number;
   /** RPC addresses of the region's servers, `host:port`. */
   readonly servers: readonly string[];
+  /** The outer addresses of those `servers` that have one; missing without any, and in replies of earlier versions. */
+  readonly outerServers?: Readonly<Record<string, string>>;
   /** The time by the majority of the servers, Unix milliseconds; missing if it is unknown, and in replies of earlier versions. */
   readonly regionTimeMs?: number;
   /** Number of nodes in the region. */

@@ -1,4 +1,4 @@
-import type { StoredService } from '@steppe/domain';
+import type { Node, StoredService } from '@steppe/domain';
 import {
   certificatePath,
   INGRESS_JOB,
@@ -33,6 +33,7 @@ import {
 import { APPS } from '@steppe/state/internal';
 import { JsonSnapshot } from '@steppe/values';
 import { NamespaceCache } from './namespace-cache.js';
+import { findIngressNode, outerAddressOf, routedAddress } from './outer-routes.js';
 import { encodeOwnPorts } from './own-ports.js';
 
 type IsVisible = (namespace: string) => boolean;
@@ -77,9 +78,11 @@ export class IngressShapes {
     const reader = this.#state.snapshot();
     const policy = readIngressPolicy(reader);
     const namespaces = new Set(policy.namespaces.filter(isVisible));
-    const addresses = (seesNodes ? [...reader.range(NODES)] : [])
-      .flatMap(({ resources }) => resources.interfaces ?? [])
-      .flatMap((each) => each.addresses.map(({ address }) => address));
+    const addresses = (seesNodes ? [...reader.range(NODES)] : []).flatMap((node) =>
+      (node.resources.interfaces ?? [])
+        .flatMap((each) => each.addresses.map(({ address }) => address))
+        .concat(outerAddressOf(node) ?? []),
+    );
     return {
       Apps: inKeyOrder([...namespaces]).flatMap((name) => this.#routes.get(name).apps),
       Grants: policy.grants
@@ -131,6 +134,7 @@ function encodeDomains(reader: StateReader, Namespace: string) {
 function encodeNamespace(reader: StateReader, Namespace: string) {
   const owners = new DomainOwners(reader);
   const limit = limitOfShare(termsOf(owners.policy.terms, Namespace));
+  const ingress = findIngressNode(reader);
   const kept = keepWithinShare(reader, Namespace, limit);
   const jobs = kept.jobs.toSorted((a, b) => compare(a.demand.id, b.demand.id));
   const apps = jobs.flatMap(({ demand: { id, claim }, domains, instances }) =>
@@ -141,6 +145,7 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
           Instances: encodeInstances(
             reader,
             [...instances].filter(({ isApp }) => isApp),
+            ingress,
           ),
           Name: id,
           Namespace,
@@ -148,7 +153,11 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
   );
   const byService = groupByService(jobs.flatMap(({ instances }) => [...instances].filter(({ isApp }) => !isApp)));
   const services = [
-    ...byService.map(([Name, instances]) => ({ Instances: encodeInstances(reader, instances), Name, Namespace })),
+    ...byService.map(([Name, instances]) => ({
+      Instances: encodeInstances(reader, instances, ingress),
+      Name,
+      Namespace,
+    })),
     ...kept.standIns.map(({ serviceName: Name, tags: Tags }) => ({
       Instances: [
         {
@@ -171,7 +180,10 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
     services: services.map((each) => new JsonSnapshot(each)),
     share: { LeftOut: encodeLeftOut(kept), Limit: encodeUse(limit), Namespace, Use: encodeUse(kept.use) },
     rivals: owners.consulted,
-    nodeIds: new Set(jobs.flatMap(({ demand }) => demand.instances.map(({ row }) => row.nodeId))),
+    nodeIds: new Set([
+      ingress?.id ?? '',
+      ...jobs.flatMap(({ demand }) => demand.instances.map(({ row }) => row.nodeId)),
+    ]),
   };
 }
 
@@ -187,7 +199,11 @@ function groupByService(
   return [...groups].toSorted(([a], [b]) => compare(a, b));
 }
 
-function encodeInstances(reader: StateReader, instances: readonly RoutedInstance[]): readonly object[] {
+function encodeInstances(
+  reader: StateReader,
+  instances: readonly RoutedInstance[],
+  ingress: Node | undefined,
+): readonly object[] {
   const isCanary = (row: StoredService): boolean =>
     reader.get(ALLOCATIONS, row.allocId)?.deploymentStatus?.canary === true;
   // A canary must not get the traffic of a slow instance before it is promoted.
@@ -199,7 +215,7 @@ function encodeInstances(reader: StateReader, instances: readonly RoutedInstance
   return instances
     .toSorted((a, b) => compare(a.row.id, b.row.id))
     .map(({ row, tags }) => ({
-      Address: row.address,
+      Address: routedAddress(row, reader.get(NODES, row.nodeId), ingress),
       Canary: isCanary(row),
       Health: spared.has(row) ? 'critical' : healthOf(reader, row),
       JobVersion: reader.get(ALLOCATIONS, row.allocId)?.jobVersion ?? 0,

@@ -10,6 +10,7 @@ import type { CertificateAuthority } from '@steppe/certificates';
 import { agentNames, parseJoinToken, regionProof } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { encodeTimestamp, secretDigest } from '@steppe/domain';
+import { OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 import type { ApiRequest } from '@steppe/http';
 import {
@@ -172,7 +173,9 @@ export class Enrollment {
   ): Promise<IssuedCertificate> {
     const { issuer, membership, config } = this.#deps;
     const ofServers = [
-      ...membership.members().flatMap(({ address, tags }) => [address, tags['rpc_addr'] ?? '']),
+      ...membership
+        .members()
+        .flatMap(({ address, tags }) => [address, tags['rpc_addr'] ?? '', tags[OUTER_ADDRESS_TAG] ?? '']),
       // These include the address of a load balancer, through which the client may have come.
       ...(await issuer.readOwnNames()).addresses,
     ];
@@ -210,6 +213,9 @@ function includesAddress(list: readonly string[], address: string): boolean {
  * has connected from, and not if callers of the API may expect a server there.
  */
 function clientAddresses(remoteAddress: string, ofServers: readonly string[]): readonly string[] {
-  const address = remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');
+  const address = sourceAddress(remoteAddress);
   return isIP(address) === 0 || includesAddress(ofServers, address) ? [] : [address];
 }
+
+/** A listener on `::` sees IPv4 addresses in the form of IPv6. */
+export const sourceAddress = (remoteAddress: string): string => remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');

@@ -17,7 +17,7 @@ import { MANAGE } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { WRITE_NODES, type JOIN_API } from './contract.js';
-import type { Enrollment } from './enrollment.js';
+import { sourceAddress, type Enrollment } from './enrollment.js';
 import { joinError } from './errors.js';
 import type { JoinEndpoints } from './join-endpoints.js';
 import type { JoinStatus } from './join-status.js';
@@ -64,7 +64,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     await permission.authorize(request);
     const asked = await TOKEN_BODY.read(request);
     const { role } = asked;
-    const { address, pin, issuerPin: caPin = pin } = await endpoints.find();
+    const { address, outerAddress, pin, issuerPin: caPin = pin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
     await this.#deps.status.ensureRegionId();
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
@@ -76,6 +76,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
         ...value,
         status: tokens.statusOf(value),
         address,
+        outerAddress,
         text: formatJoinToken({ role, id, secret, pin }),
       }),
       { ...NO_STORE, 'X-Nomad-Index': `${index}` },
@@ -94,9 +95,15 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
 
   async readCa(request: ApiRequest): Promise<Reply> {
     const { issuer, config, clock } = this.#deps;
-    tlsCaller(request);
+    const SourceAddress = sourceAddress(tlsCaller(request));
     const CA = config().tls.caFile === '' ? '' : await issuer.readBundle();
-    return json({ CA, Region: config().region, Time: encodeTimestamp(clock.now()), Version: BUILD.steppeVersion });
+    return json({
+      CA,
+      Region: config().region,
+      SourceAddress,
+      Time: encodeTimestamp(clock.now()),
+      Version: BUILD.steppeVersion,
+    });
   }
 
   async readStatus(request: ApiRequest): Promise<Reply> {

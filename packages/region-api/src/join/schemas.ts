@@ -1,4 +1,12 @@
-import { computed, described, encoderOf, field, optionalField, sharedFields } from '@steppe/domain/internal';
+import {
+  computed,
+  described,
+  encoderOf,
+  field,
+  optionalField,
+  outerEndpoint,
+  sharedFields,
+} from '@steppe/domain/internal';
 import type { ServerMember } from '@steppe/gossip';
 import { FLAG, listOf, named, objectOf, oneOf, orNull, TEXT, TIME } from '@steppe/http/schema';
 import type { JoinTokens } from '@steppe/region/internal';
@@ -50,7 +58,11 @@ export const JOIN_TOKEN_REQUEST = named(
   ),
 );
 
-type NewToken = ShownToken & { readonly address: string; readonly text: string };
+type NewToken = ShownToken & {
+  readonly address: string;
+  readonly outerAddress: string | undefined;
+  readonly text: string;
+};
 
 export const NEW_JOIN_TOKEN = computed<NewToken>('NewJoinToken')({
   ...TOKEN,
@@ -58,11 +70,21 @@ export const NEW_JOIN_TOKEN = computed<NewToken>('NewJoinToken')({
     described(TEXT, 'The HTTP address of a server through which machines can join.'),
     (token) => token.address,
   ),
+  OuterAddress: optionalField(
+    described(TEXT, 'The same for machines outside its network, if that differs.'),
+    (token) => token.outerAddress,
+  ),
   Token: field(described(TEXT, 'The text of the token, which cannot be read again.'), (token) => token.text),
 });
 export const encodeNewJoinToken = encoderOf(NEW_JOIN_TOKEN);
 
-export const JOIN_CA = named('JoinCA', objectOf({ CA, Region: TEXT, Time: TIME, Version: TEXT }));
+export const JOIN_CA = named(
+  'JoinCA',
+  objectOf(
+    { CA, Region: TEXT, Time: TIME, Version: TEXT },
+    { SourceAddress: described(TEXT, 'The IP address from which the request has come.') },
+  ),
+);
 
 export const ENROLLMENT_REQUEST = named(
   'EnrollmentRequest',
@@ -77,6 +99,7 @@ export const ENROLLMENT_REQUEST = named(
 
 const ADDRESSES = sharedFields<ServerMember>()({
   GossipAddress: field(TEXT, ({ member }) => joinHostPort(member.address, member.port)),
+  OuterRPCAddress: optionalField(TEXT, ({ clientAddress, member }) => outerEndpoint(clientAddress, member.tags)),
   RPCAddress: field(TEXT, ({ clientAddress }) => clientAddress),
 });
 

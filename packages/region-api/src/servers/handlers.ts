@@ -37,8 +37,11 @@ export class ServerHandlers implements HandlersOf<typeof SERVERS_API> {
   }
 
   async leader(request: ApiRequest): Promise<Reply> {
-    const urls = this.#deps.urls.text();
-    return json(await this.#deps.view.leader(readOptions(request)), urls === '' ? {} : { 'X-Steppe-Servers': urls });
+    const [urls, outer] = [this.#deps.urls.text(), this.#deps.urls.outerText()];
+    return json(await this.#deps.view.leader(readOptions(request)), {
+      ...(urls !== '' && { 'X-Steppe-Servers': urls }),
+      ...(outer !== '' && { 'X-Steppe-Outer-Servers': outer }),
+    });
   }
 
   async peers(request: ApiRequest): Promise<Reply> {

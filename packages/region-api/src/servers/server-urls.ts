@@ -1,5 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Member } from '@steppe/domain';
+import { outerEndpoint } from '@steppe/domain/internal';
 import type { Membership } from '@steppe/gossip';
 import type { Logger, Startable } from '@steppe/runtime';
 import { replaceFileSync } from '@steppe/runtime/internal';
@@ -12,6 +13,12 @@ interface ServerUrlsDeps {
   readonly logger: Logger;
 }
 
+interface Lists {
+  readonly members: readonly Member[];
+  readonly text: string;
+  readonly outerText: string;
+}
+
 /**
  * Lists the HTTPS addresses of the region's servers for saved connections. It also keeps them in the data directory, where
  * the command line finds them when this agent is down.
@@ -21,7 +28,7 @@ export class ServerUrls implements Startable {
   readonly phase = 'work';
   readonly #deps: ServerUrlsDeps;
   #saved = '';
-  #known: { readonly members: readonly Member[]; readonly text: string } | undefined;
+  #known: Lists | undefined;
   #unsubscribe: (() => void) | undefined;
 
   constructor(deps: ServerUrlsDeps) {
@@ -41,19 +48,31 @@ export class ServerUrls implements Startable {
 
   /** Separated by spaces. Failed servers are included, because they may return. */
   text(): string {
+    return this.#lists().text;
+  }
+
+  /** `INNER=OUTER` for each of those servers that has two addresses, separated by spaces. */
+  outerText(): string {
+    return this.#lists().outerText;
+  }
+
+  #lists(): Lists {
     const { membership, config } = this.#deps;
     const members = membership.members();
-    if (this.#known?.members === members) return this.#known.text;
-    const addresses = members
+    if (this.#known?.members === members) return this.#known;
+    const servers = members
       .filter(({ status, tags }) => status !== 'left' && tags['region'] === config.region)
-      .map(({ tags }) => tags['https_addr'] ?? '')
-      .filter((address) => /^[\w.:[\]-]+$/.test(address));
-    const text = [...new Set(addresses)]
-      .toSorted()
-      .map((address) => `https://${address}`)
-      .join(' ');
-    this.#known = { members, text };
-    return text;
+      .map(({ tags }) => ({ tags, address: tags['https_addr'] ?? '' }))
+      .filter(({ address }) => /^[\w.:[\]-]+$/.test(address));
+    const pairs = servers.flatMap(({ tags, address }) => {
+      const outer = outerEndpoint(address, tags);
+      return outer === undefined ? [] : `https://${address}=https://${outer}`;
+    });
+    const [text = '', outerText = ''] = [servers.map(({ address }) => `https://${address}`), pairs].map((list) =>
+      [...new Set(list)].toSorted().join(' '),
+    );
+    this.#known = { members, text, outerText };
+    return this.#known;
   }
 
   #save(): void {

@@ -35,6 +35,8 @@ import { ReverseSessionTable, type ReverseSessions } from './reverse-sessions.js
 export interface RpcServerOptions extends RpcSessionOptions {
   /** IP address to listen on. */
   readonly host: string;
+  /** Further IP addresses to listen on, with the same port. Default: none. */
+  readonly otherHosts?: readonly string[];
   /** 0 picks a free port. */
   readonly port: number;
   /**
@@ -100,7 +102,8 @@ export class RpcServer implements Startable {
   readonly #peerLogger: Logger;
   readonly #sessions = new Set<{ close(): void }>();
   readonly #trust = new PeerTrust();
-  #server: TcpServer | undefined;
+  /** Empty unless it runs. */
+  #servers: readonly TcpServer[] = [];
 
   constructor(options: RpcServerOptions, deps: RpcServerDeps) {
     this.#options = options;
@@ -119,7 +122,7 @@ export class RpcServer implements Startable {
 
   /** The bound port; the configured one before start. */
   get port(): number {
-    const address = this.#server?.address() as AddressInfo | null | undefined;
+    const address = this.#servers[0]?.address() as AddressInfo | null | undefined;
     return address?.port ?? this.#options.port;
   }
 
@@ -129,8 +132,18 @@ export class RpcServer implements Startable {
   }
 
   async start(): Promise<void> {
+    const { host, otherHosts = [] } = this.#options;
+    try {
+      for (const each of [host, ...otherHosts]) this.#servers = [...this.#servers, await this.#listen(each, this.port)];
+    } catch (error) {
+      await this.stop();
+      throw error;
+    }
+    this.#options.onListening?.(this.port);
+  }
+
+  async #listen(host: string, port: number): Promise<TcpServer> {
     const server = createTcpServer({ noDelay: true }, (socket) => void this.#accept(socket));
-    const { host, port } = this.#options;
     await new Promise<void>((resolve, reject) => {
       server.once('error', (error: NodeJS.ErrnoException) => {
         const address = joinHostPort(host, port);
@@ -143,15 +156,14 @@ export class RpcServer implements Startable {
     server.on('error', (error) =>
       this.#peerLogger.warn('failed to accept an rpc connection', { error: error.message }),
     );
-    this.#server = server;
-    this.#options.onListening?.(this.port);
+    return server;
   }
 
   async stop(): Promise<void> {
-    const server = this.#server;
-    if (server === undefined) return;
-    this.#server = undefined;
-    const closed = new Promise<void>((resolve) => server.close(() => resolve()));
+    const servers = this.#servers;
+    if (servers.length === 0) return;
+    this.#servers = [];
+    const closed = Promise.all(servers.map((server) => new Promise<void>((resolve) => server.close(() => resolve()))));
     for (const session of this.#sessions) session.close();
     for (const sockets of this.#connections.values()) for (const socket of sockets) socket.destroy();
     await closed;
@@ -207,7 +219,7 @@ export class RpcServer implements Startable {
       const accepted = await greetDialler(socket, { self: self(), security, nodeKeys, checkPeer, canStandBy: true });
       this.#clusterKeyClients.check(accepted);
       if (security.tls !== undefined) this.#trust.add(socket, String(security.tls.ca));
-      if (this.#server === undefined) socket.destroy();
+      if (this.#servers.length === 0) socket.destroy();
       else if (!socket.destroyed) this.#open(socket, accepted);
     } catch (error) {
       this.#handleRefused(address, error);

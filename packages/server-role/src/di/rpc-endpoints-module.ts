@@ -19,12 +19,17 @@ import { AddressEndpoints } from '../addresses/address-endpoints.js';
 import { AddressFeed } from '../addresses/address-feed.js';
 import { RegionAddresses } from '../addresses/region-addresses.js';
 import { ServerPeers } from '../cluster/server-peers.js';
+import { outerServersOf } from '../cluster/outer-servers.js';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { DiskEndpoints } from '../rpc/disk-endpoints.js';
 import { EvictionGuard } from '../rpc/eviction-guard.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
 import { ServerStartup } from '../state/server-startup.js';
+
+/** RPC follows the API to an outer address of the machine, unless it has an address of its own. */
+const outerHostsOf = ({ addresses, advertise: { outer }, bindAddr }: AgentConfig): readonly string[] =>
+  addresses.rpc === bindAddr ? addresses.http.split(/\s+/).filter((host) => host === outer && host !== bindAddr) : [];
 
 /** The RPC listener, and the methods that nodes and servers call. */
 export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
@@ -36,6 +41,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
     { config: AgentConfig, addresses: AgentAddresses, startup: ServerStartup, guard: EvictionGuard },
     ({ config, addresses, startup, guard }) => ({
       host: config.addresses.rpc,
+      otherHosts: outerHostsOf(config),
       port: config.ports.rpc,
       maxSessionsPerAddress: config.limits.rpcMaxConnsPerClient,
       handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
@@ -89,14 +95,16 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       connections: NodeConnections,
       addresses: AddressEndpoints,
       guard: EvictionGuard,
+      membership: Membership,
       ownClock: AgentClock,
       random: Random,
       clock: Clock,
     },
-    ({ identity, state, random, ...deps }) =>
+    ({ identity, state, random, membership, ...deps }) =>
       new ClusterEndpoints({
         ...deps,
         serverId: identity.serverId ?? '',
+        outerServers: () => outerServersOf(membership.members(), identity.region),
         drains: new SelfDrains({ state, random, clock: deps.clock }),
       }),
   );

@@ -63,6 +63,8 @@ export interface ClusterEndpointsDeps {
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
+  /** The outer RPC addresses of the servers that have one, by their inner ones. */
+  readonly outerServers?: () => HeartbeatReply['outerServers'];
   readonly ownClock?: Pick<AgentClock, 'stamp'>;
   readonly clock: Clock;
 }
@@ -112,7 +114,10 @@ export class ClusterEndpoints implements RpcContribution {
       (request, { signal }) => volumes.list(credentials(request), { signal, ...request }),
       FORWARD_TIMEOUT_MS,
     );
-    const stamp = (reply: HeartbeatReply): HeartbeatReply => deps.ownClock?.stamp(reply) ?? reply;
+    const stamp = (reply: HeartbeatReply): HeartbeatReply => {
+      const outerServers = deps.outerServers?.();
+      return { ...(deps.ownClock?.stamp(reply) ?? reply), ...(outerServers && { outerServers }) };
+    };
     const register = onLeader(NodeRegister, ({ node, secretId, ...request }) => {
       const write = (): Promise<HeartbeatReply> => admission.register(node, new Secret(secretId), request);
       return (deps.addresses?.admit(node, write) ?? write()).then(stamp);

@@ -1,20 +1,39 @@
 import type { Environment } from '@steppe/runtime/internal';
 import { lstatSync } from 'node:fs';
+import { isDeepStrictEqual } from 'node:util';
 import { readFields, requireConnectionFile, writeFields } from './connection-file.js';
-import type { SavedConnection } from './saved-connection.js';
+import { outerServersIn, type SavedConnection } from './saved-connection.js';
 
-/** Stores the servers that one of them has reported, unless the connection was replaced meanwhile. Never throws. */
-export function rememberServers(used: SavedConnection, servers: readonly string[], environment: Environment): void {
+/** What a server has reported. */
+interface Reported extends Pick<SavedConnection, 'outerServers'> {
+  readonly servers: readonly string[];
+}
+
+/**
+ * Stores the servers that one of them has reported, unless the connection was replaced meanwhile. Never throws.
+ * Outer addresses stay out of `servers`, because 0.5.0 would take them for servers that have left.
+ */
+export function rememberServers(
+  used: SavedConnection,
+  { servers, outerServers }: Reported,
+  environment: Environment,
+): void {
   try {
     const file = requireConnectionFile(environment);
     const fields = readFields(file);
-    const earlier: readonly unknown[] = Array.isArray(fields['servers']) ? fields['servers'] : [];
-    if (servers.length === 0 || fields['address'] !== used.address || earlier.join() === servers.join()) return;
+    const earlier: readonly string[] = Array.isArray(fields['servers']) ? fields['servers'].map(String) : [];
+    const earlierOuter = outerServersIn(fields['outerServers'], earlier).outerServers;
+    const [first] = servers;
+    if (first === undefined || fields['address'] !== used.address) return;
+    if (earlier.join() === servers.join() && isDeepStrictEqual(earlierOuter, outerServers)) return;
     // A link belongs to whatever manages its target.
     if (!lstatSync(file).isFile()) return;
     // An address that was never listed may be a load balancer or a DNS name.
-    const hasLeft = earlier.includes(used.address) && !servers.includes(used.address);
-    writeFields(file, { ...fields, address: hasLeft ? servers[0] : used.address, servers });
+    const own = earlier.find((inner) => [inner, earlierOuter?.[inner]].includes(used.address));
+    const hasLeft = own !== undefined && ![...servers, ...Object.values(outerServers ?? {})].includes(used.address);
+    const heir = own !== undefined && servers.includes(own) ? own : first;
+    const successor = own === used.address ? heir : (outerServers?.[heir] ?? heir);
+    writeFields(file, { ...fields, address: hasLeft ? successor : used.address, servers, outerServers });
   } catch {
     // Commands also work with a home directory that is read-only.
   }

@@ -3,7 +3,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { isPresent, readIfPresent, replaceFile } from '../machine/files.js';
 import { makeUserDirectory, readFields, requireConnectionFile, writeFields } from './connection-file.js';
-import { savedConnection, type SavedConnection } from './saved-connection.js';
+import { addressesOf, savedConnection, type SavedConnection } from './saved-connection.js';
 
 interface Login extends SavedConnection {
   /** Marks the token as one that the next login may discard. */
@@ -31,7 +31,7 @@ export function saveLogin(login: Login, environment: Environment): Replacement {
   const file = requireConnectionFile(environment);
   const earlier = savedConnection(environment);
   const fields = readFields(file);
-  const known = earlier === undefined ? [] : [earlier.address, ...(earlier.servers ?? [])];
+  const known = earlier === undefined ? [] : addressesOf(earlier);
   const isSame = known.some((address) => new URL(address).href === new URL(login.address).href);
   const isKept = earlier !== undefined && (!isSame || (earlier.token !== '' && !('authMethod' in fields)));
   const ca = login.caCert === '' ? '' : resolve(login.caCert);

@@ -1,4 +1,5 @@
 import { errorMessage, SteppeError } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import type { Environment } from '@steppe/runtime/internal';
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -15,15 +16,35 @@ export interface SavedConnection {
   /** Path of the CA's certificate. */
   readonly caCert: string;
   readonly tlsServerName: string;
-  /** Empty if there is none. Send it only to `address` and `servers`. */
+  /** Empty if there is none. Send it only to `address`, `servers` and `outerServers`. */
   readonly token: string;
   /** The known servers of the region. Absent unless `caCert` and `tlsServerName` can prove that an address is a server's. */
   readonly servers?: readonly string[];
+  /** Where hosts outside their network reach those of `servers` that have two addresses. Absent without any. */
+  readonly outerServers?: Readonly<Record<string, string>>;
 }
 
 /** The URLs in a list that a server has written. */
 export const parseServers = (text: string): readonly string[] =>
   [...new Set(text.split(/\s+/))].filter(isServerUrl).slice(0, MAX_SERVERS);
+
+/** The valid entries of `outerServers` for these servers, to be spread into a connection. */
+export function outerServersIn(value: unknown, servers: readonly string[]): Pick<SavedConnection, 'outerServers'> {
+  const pairs = servers.flatMap((inner) => {
+    const outer = isObject(value) ? value[inner] : undefined;
+    return isServerUrl(outer) ? [[inner, outer] as const] : [];
+  });
+  return pairs.length === 0 ? {} : { outerServers: Object.fromEntries(pairs) };
+}
+
+/** All addresses that may get the token. */
+export const addressesOf = ({
+  address,
+  servers = [],
+  outerServers = {},
+}: Pick<SavedConnection, 'address' | 'servers' | 'outerServers'>): readonly string[] => [
+  ...new Set([address, ...servers, ...Object.values(outerServers)]),
+];
 
 const isServerUrl = (url: unknown): url is string =>
   typeof url === 'string' && url.startsWith('https://') && URL.canParse(url);
@@ -56,9 +77,16 @@ const isForeignHome = (error: unknown, file: string): boolean => systemCode(erro
 
 function decodeVariable(text: string): SavedConnection {
   try {
-    const { address, servers, tlsServerName, token, ca } = parseFields(text);
+    const { address, servers, outerServers, tlsServerName, token, ca } = parseFields(text);
     return decode(
-      { address, servers, tlsServerName, token, caCert: typeof ca === 'string' && ca !== '' ? caFileOf(ca) : '' },
+      {
+        address,
+        servers,
+        outerServers,
+        tlsServerName,
+        token,
+        caCert: typeof ca === 'string' && ca !== '' ? caFileOf(ca) : '',
+      },
       '.',
     );
   } catch (error) {
@@ -101,7 +129,8 @@ function decode(fields: Readonly<Record<string, unknown>>, directory: string): S
     throw new Error('"servers" must be a list of https:// URLs');
   if (!address.startsWith('https:') || caCert === '' || !/^server\..+\.nomad$/.test(connection.tlsServerName))
     return connection;
-  return { ...connection, servers: parseServers([...servers, readServersFile(field('serversFile'))].join(' ')) };
+  const known = parseServers([...servers, readServersFile(field('serversFile'))].join(' '));
+  return { ...connection, servers: known, ...outerServersIn(fields['outerServers'], known) };
 }
 
 /** The server on this machine keeps the file current. Only its user and root can read it. */

@@ -11,7 +11,7 @@ export { readMachines, rememberMachine } from '../connection/known-machines.js';
 export { rememberServers } from '../connection/remember-servers.js';
 export { importConnection, saveLogin } from '../connection/replace-connection.js';
 export type { PortableConnection } from '../connection/replace-connection.js';
-export { parseServers } from '../connection/saved-connection.js';
+export { addressesOf, outerServersIn, parseServers } from '../connection/saved-connection.js';
 export { findAddressProblem } from '../machine/ports.js';
 export { readDeparture } from '../leave/ask-agent.js';
 export { LEAVE_COMMAND, leaveCluster } from '../leave/leave.js';

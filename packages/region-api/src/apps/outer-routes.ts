@@ -1,0 +1,38 @@
+import type { Node, StoredService } from '@steppe/domain';
+import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
+import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
+import { isPrivateAddress, unbracketHost } from '@steppe/values/internal';
+import { isIP } from 'node:net';
+
+type Place = Pick<Node, 'attributes' | 'httpAddress'>;
+
+/** A node reports it, so it may be any text. */
+export function outerAddressOf({ attributes }: Place): string | undefined {
+  const address = attributes[OUTER_ADDRESS_ATTRIBUTE] ?? '';
+  return isIP(address) === 0 || /^(?:127\.|0\.|169\.254\.|[0:]|fe[89ab].:)|%/i.test(address) ? undefined : address;
+}
+
+/** Whether it is outside the servers' network: it advertises its outer address, or has only a public one. */
+function isApart(node: Place): boolean {
+  const advertised = unbracketHost(node.httpAddress.replace(/:\d+$/, ''));
+  const outer = outerAddressOf(node);
+  if (outer !== undefined) return advertised === outer;
+  return isIP(advertised) !== 0 && !isPrivateAddress(advertised) && !/^(?:127\.|::1$)/.test(advertised);
+}
+
+/** The node on which the ingress runs, or is about to. */
+export function findIngressNode(reader: StateReader): Node | undefined {
+  const [newest] = [...reader.find(ALLOCATIONS, 'job', jobKey(INGRESS_JOB))]
+    .filter(({ clientStatus }) => clientStatus === 'running' || clientStatus === 'pending')
+    .toSorted((a, b) => b.createIndex - a.createIndex);
+  return newest && reader.get(NODES, newest.nodeId);
+}
+
+/** Where the ingress reaches an instance. Only a node's main address has an outer one. */
+export function routedAddress({ address }: Pick<StoredService, 'address'>, node?: Place, ingress?: Place): string {
+  if (node === undefined || ingress === undefined || address !== node.attributes['unique.network.ip-address'])
+    return address;
+  const outer = outerAddressOf(node);
+  const isElsewhere = outer !== outerAddressOf(ingress) && (isApart(node) || isApart(ingress));
+  return isElsewhere ? (outer ?? address) : address;
+}
