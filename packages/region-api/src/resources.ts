@@ -12,6 +12,7 @@ import { jobsModule } from './jobs/module.js';
 import { caModule } from './ca/module.js';
 import { joinModule } from './join/module.js';
 import { loginModule } from './login/module.js';
+import { machinesModule } from './machines/module.js';
 import { membersModule } from './members/module.js';
 import { namespacesModule } from './namespaces/module.js';
 import { nodePoolsModule } from './node-pools/module.js';
@@ -47,6 +48,7 @@ export const RESOURCE_MODULES: readonly ContainerModule[] = [
   joinModule,
   caModule,
   loginModule,
+  machinesModule,
   membersModule,
   namespacesModule,
   nodePoolsModule,

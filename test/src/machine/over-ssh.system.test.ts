@@ -74,8 +74,6 @@ skipUnless(
   });
 
   test('keeps two versions, and that of the task supervisor', async () => {
-    // On a busy machine, a restart can outlast the default, after which the task would be replaced.
-    await reader.on('server', `sed -i 's/^server {/&\\n  heartbeat_grace = "10m"/' /etc/steppe/server.hcl`);
     await run(`echo '${JOB}' | ${THIS} job run -detach -`);
     const findTask = 'until pgrep -xf "/bin/sleep 9999"; do sleep 0.2; done';
     const task = await reader.on('client', findTask);

@@ -2515,6 +2515,30 @@ export interface LogConfigInput {
   MaxFiles?: number | null;
 }
 
+export interface MachineRecord {
+  /** The argument for `ssh`, which may be an alias; empty if none is known. */ Destination: string;
+  /** Whether its node was evicted. */
+  Evicted: boolean;
+  /** The user, host and port that the destination had on the workstation that stored it. */
+  Login: string;
+  Name: string;
+  NodeID: string;
+  /** Whether the other servers refuse its server. */
+  Removed: boolean;
+  ServerID: string;
+}
+
+export interface MachineRequest {
+  /** The argument for `ssh`, which may be an alias; empty if none is known. */ Destination?: string;
+  /** The user, host and port that the destination had on the workstation that stored it. */
+  Login?: string;
+  Name?: string;
+  NodeID?: string;
+  /** Whether the other servers refuse its server. */
+  Removed?: boolean;
+  ServerID?: string;
+}
+
 export interface MemoryStats {
   Cache: number;
   KernelMaxUsage: number;
@@ -7465,6 +7489,38 @@ export interface Paths {
           Namespace: string;
         }[];
       };
+    };
+  };
+  '/v1/steppe/machine/{id}': {
+    /** Delete the record of the machine with this server ID, or else node ID. */
+    delete: {
+      parameters: {
+        id: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/steppe/machines': {
+    /** List the records of machines, with their SSH destinations. */
+    get: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+        /** Waits until the data is newer than this index. */
+        index?: number;
+        /** Longest time to wait, such as `60s`. Default: 5 minutes. */
+        wait?: string;
+      };
+      reply: readonly MachineRecord[];
+    };
+    /** Store the record of a machine, in place of those with its server or node. */
+    put: {
+      parameters: {
+        /** Region that answers. Default: that of the agent. */ region?: string;
+      };
+      body: MachineRequest;
     };
   };
   '/v1/steppe/node/{id}/allocation-counts': {

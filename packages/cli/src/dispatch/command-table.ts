@@ -41,6 +41,8 @@ const NEWER_NAMES: ReadonlySet<string> = new Set([
   'job logs',
   'leave',
   'machine add',
+  'machine list',
+  'machine remove',
   'machine upgrade',
   'node evict',
   'port-forward',

@@ -1,15 +1,15 @@
 import { BUILD } from '@steppe/agent-core';
 import { compareVersionTexts } from '@steppe/domain/internal';
-import { connectionFile, readMachines } from '@steppe/setup/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { listOtherVersions, remember, sharesCa } from './cluster.js';
+import { listOtherVersions, sharesCa } from './cluster.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
-import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan } from './machines.js';
+import { recordMachine, rememberDestination } from './machine-records.js';
+import { planOf, runPlan, SSH_FLAGS, withMachines, type Machine, type Plan } from './machines.js';
 import {
   chooseNode,
   fetchParts,
@@ -20,6 +20,7 @@ import {
   type Release,
 } from './own-release.js';
 import { missingPackages, platformOf } from './requirements.js';
+import { findTargets, selectMachines } from './upgrade-targets.js';
 
 const FLAGS = {
   ...SSH_FLAGS,
@@ -41,14 +42,26 @@ interface Upgrade {
 export const machineUpgrade = defineCommand({
   flags: FLAGS,
   takes: '[<user@host>...]',
-  help: 'Installs this version of Steppe beside the running one over SSH, and runs `steppe upgrade` on one machine at a time: first the servers, with the leader last, and then the clients. Stops at the first failure, and can be repeated. Tasks keep running. The default is all machines that you have added or upgraded with the saved connection.',
-  run: ({ flags, args, io }) => {
+  help: 'Installs this version of Steppe beside the running one over SSH, and runs `steppe upgrade` on one machine at a time: first the servers, with the leader last, and then the clients. Stops at the first failure, and can be repeated. Tasks keep running if their client is back within 5 minutes. Otherwise they are replaced, and it says so. The default is all machines of `steppe machine list` that have a known destination, and have not left or been evicted.',
+  run: async ({ flags, args, io }) => {
     if (flags.timeout !== undefined) positiveDuration('-timeout', flags.timeout);
-    const destinations = args.length > 0 ? [...new Set(args)] : readMachines(io.environment);
-    if (destinations.length === 0)
-      throw new UsageError('The saved connection lists no machines. Name them: steppe machine upgrade USER@HOST...');
-    if (args.length === 0) io.writeOut(`Connecting to the "machines" of ${connectionFile(io.environment)}\n`);
-    return changeMachines(destinations, { flags, io }, (machines) => planUpgrade(machines, flags, io));
+    const targets = args.length > 0 ? { destinations: [...new Set(args)] } : await findTargets({ flags, io });
+    if (targets.destinations.length === 0)
+      throw new UsageError('No SSH destination of a machine is known. Name them: steppe machine upgrade USER@HOST...');
+    const failures = new Map<string, string>();
+    const onUnreachable = (destination: string, error: unknown): void =>
+      void failures.set(destination, errorMessage(error));
+    return withMachines(targets.destinations, { flags, io, onUnreachable }, async (reached, questions) => {
+      const { machines, missed } = selectMachines(
+        targets,
+        { reached, failures },
+        { isForced: flags.force === true, io },
+      );
+      await runPlan(await planUpgrade(machines, flags, io), { flags, io }, questions);
+      if (missed.length === 0) return 0;
+      io.writeError(`These machines were skipped: ${missed.join(', ')}.\n`);
+      return 1;
+    });
   },
 });
 
@@ -86,7 +99,7 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
       `Tasks get Node.js ${changed.release.node} at their next start. Deploy apps with compiled modules again after the upgrade.`,
     );
   const turns = upgrades.map((upgrade, index) => ({ ...upgrade, ...planTurn(upgrade, index, flags, io) }));
-  return { text: turns.map(({ text }) => text).join('\n'), apply: () => upgradeInTurn(turns, io) };
+  return { text: turns.map(({ text }) => text).join('\n'), apply: () => upgradeInTurn(turns, flags, io) };
 }
 
 const major = (version: string): string | undefined => version.split('.')[0];
@@ -142,7 +155,7 @@ function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2
   ]);
 }
 
-async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], io: CliIo): Promise<void> {
+async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], flags: Flags, io: CliIo): Promise<void> {
   // A failed download must not leave the cluster with two versions.
   for (const { machine, release, parts } of turns)
     parts.push(...(await fetchParts(release, machine.facts.versions, io)));
@@ -150,7 +163,7 @@ async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], io: CliIo): Pro
     io.writeOut(`==> ${machine.destination}\n`);
     try {
       await apply();
-      remember(machine, io);
+      rememberDestination(machine, io);
     } catch (error) {
       const rest = turns.slice(index + 1).map((turn) => turn.machine.destination);
       const untouched = rest.length > 0 ? ` These machines were not changed: ${rest.join(', ')}.` : '';
@@ -160,5 +173,7 @@ async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], io: CliIo): Pro
       );
     }
   }
+  // Only now can the leader be expected to store them.
+  for (const { machine } of turns) await recordMachine(machine, { flags, io });
   io.writeOut(`These machines run version ${BUILD.steppeVersion}. \`steppe doctor\` names any others that do not.\n`);
 }

@@ -2,10 +2,11 @@ import type { ApiClient, NodeEviction, NodeExposure } from '@steppe/api';
 import { sendSteppeOnly } from '@steppe/api/internal';
 import { isAppService, marksOf, variablePath } from '@steppe/domain/apps/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { goQuote } from '@steppe/values';
+import { goQuote, type FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
+import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -29,19 +30,27 @@ export const nodeEvict = defineCommand({
     const id = requireArgument(args, '<node>');
     // An eviction cannot be undone, so a conflict of the flags must come first.
     if (flags.json === true) formatted(flags, null);
-    const client = createCommandClient({ flags, io });
-    const eviction = await withErrorPrefix('Error evicting node: ', () =>
-      sendSteppeOnly('evictions', () => client.put('/v1/node/{id}/evict', { id })),
-    );
-    const describe = async (): Promise<string> => {
-      const advice = await mapLimit(eviction.Exposures, 8, (each) => adviceFor(each, client));
-      return `${[...summary(eviction), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
-    };
-    io.writeOut(formatted(flags, eviction) ?? (await describe()));
-    for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
+    await evictNode(createCommandClient({ flags, io }), id, { flags, io });
     return 0;
   },
 });
+
+/** Evicts a node, and prints what it could read. */
+export async function evictNode(
+  client: ApiClient,
+  id: string,
+  { flags, io }: { readonly flags: FlagValues<typeof OUTPUT_FLAGS>; readonly io: CliIo },
+): Promise<void> {
+  const eviction = await withErrorPrefix('Error evicting node: ', () =>
+    sendSteppeOnly('evictions', () => client.put('/v1/node/{id}/evict', { id })),
+  );
+  const describe = async (): Promise<string> => {
+    const advice = await mapLimit(eviction.Exposures, 8, (each) => adviceFor(each, client));
+    return `${[...summary(eviction), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
+  };
+  io.writeOut(formatted(flags, eviction) ?? (await describe()));
+  for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
+}
 
 /** The job of `steppe deploy` names each value by a key of its own, so `var put` would not change what it gets. */
 async function adviceFor({ Kind, Namespace: namespace, Name }: NodeExposure, client: ApiClient): Promise<string> {

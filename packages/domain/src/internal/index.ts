@@ -227,3 +227,4 @@ export {
   privateLabels,
   privatePortsProblem,
 } from '../job/private-ports.js';
+export { isSshDestination } from '../member/ssh-destination.js';

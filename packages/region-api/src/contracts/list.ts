@@ -13,6 +13,7 @@ import { IMPORT_API } from '../import/contract.js';
 import { JOBS_API } from '../jobs/contract.js';
 import { JOIN_API } from '../join/contract.js';
 import { LOGIN_API } from '../login/contract.js';
+import { MACHINES_API } from '../machines/contract.js';
 import { MEMBERS_API } from '../members/contract.js';
 import { NAMESPACES_API } from '../namespaces/contract.js';
 import { NODE_POOLS_API } from '../node-pools/contract.js';
@@ -63,4 +64,5 @@ export const RESOURCE_CONTRACTS = [
   UPLOADS_API,
   CSI_API,
   APPS_API,
+  MACHINES_API,
 ] as const;

@@ -8,6 +8,7 @@ import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
 import { ServerPeers } from '../cluster/server-peers.js';
@@ -16,6 +17,7 @@ import { CopyCheck } from '../identity/copy-check.js';
 import { IdentityHold } from '../identity/identity-hold.js';
 import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
 import { memberGuard } from '../membership/member-guard.js';
+import { RemovedServers } from '../membership/removed-servers.js';
 import { resolvingMembership } from '../membership/resolving-membership.js';
 import { isEmbedded, runsMember } from '../state/member-settings.js';
 
@@ -82,13 +84,28 @@ export const membershipModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(CopyCheck);
   bind(RpcContribution).toService(CopyCheck);
-  provide(bind(MemberGuard), { config: AgentConfig, identity: AgentIdentity }, ({ config, identity }) =>
-    memberGuard({
-      ownName: memberName(identity),
-      region: identity.region,
-      open: config.server.openGossipPool,
-      embedded: isEmbedded(config),
+  provide(bind(RemovedServers), {}, () => new RemovedServers());
+  provide(
+    bind(Startable),
+    { removed: RemovedServers, state: StateStore },
+    ({ removed, state }): Startable => ({
+      name: 'removed servers',
+      phase: 'storage',
+      start: async () => removed.follow(state),
+      stop: () => Promise.resolve(),
     }),
+  );
+  provide(
+    bind(MemberGuard),
+    { config: AgentConfig, identity: AgentIdentity, removed: RemovedServers },
+    ({ config, identity, removed }) =>
+      memberGuard({
+        ownName: memberName(identity),
+        region: identity.region,
+        open: config.server.openGossipPool,
+        embedded: isEmbedded(config),
+        removed,
+      }),
   );
   provide(
     bind(RetryJoiner),

@@ -13,10 +13,24 @@ export function readMachines(environment: Environment): readonly string[] {
 }
 
 export function rememberMachine(destination: string, environment: Environment): void {
-  const [file, known] = [fileInUse(environment), readMachines(environment)];
+  const known = readMachines(environment);
+  if (!known.includes(destination)) changeFields({ machines: [...known, destination] }, environment);
+}
+
+export function forgetMachine(destination: string, environment: Environment): void {
+  changeFields({ machines: readMachines(environment).filter((each) => each !== destination) }, environment);
+}
+
+/** Gives the saved connection another address, because its server is being removed. */
+export function preferServer(address: string, servers: readonly string[], environment: Environment): void {
+  changeFields({ address, servers }, environment);
+}
+
+function changeFields(changes: object, environment: Environment): void {
+  const file = fileInUse(environment);
   // A link belongs to whatever manages its target.
   if (file === undefined || lstatSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
-  if (!known.includes(destination)) writeFields(file, { ...readFields(file), machines: [...known, destination] });
+  writeFields(file, { ...readFields(file), ...changes });
 }
 
 const fileInUse = (environment: Environment): string | undefined =>

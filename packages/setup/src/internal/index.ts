@@ -7,7 +7,7 @@ export { initCluster } from '../commands/init.js';
 export { joinCluster } from '../commands/join.js';
 export { startMachine } from '../commands/start.js';
 export { connectionFile } from '../connection/connection-file.js';
-export { readMachines, rememberMachine } from '../connection/known-machines.js';
+export { forgetMachine, preferServer, readMachines, rememberMachine } from '../connection/known-machines.js';
 export { rememberServers } from '../connection/remember-servers.js';
 export { importConnection, saveLogin } from '../connection/replace-connection.js';
 export type { PortableConnection } from '../connection/replace-connection.js';

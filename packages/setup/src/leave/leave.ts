@@ -10,7 +10,7 @@ import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { disableUnits } from '../machine/systemd.js';
-import { commandLine, evictionRemedy, invocationOf, type Invocation } from '../plan/advice.js';
+import { commandLine, evictionRemedy, invocationOf, isRemote, type Invocation } from '../plan/advice.js';
 import { layoutOf } from '../plan/layout.js';
 import { durationMs } from '../plan/settings.js';
 import { readAgentData } from '../steps/agent-data.js';
@@ -85,7 +85,8 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
       // Also after a failure, because a repetition no longer knows the agents that are deleted by then.
       if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     }
-    if (!deletes) host.print(`\n${describeNextSteps(outcomes, flags, invocationOf(layout, host))}`);
+    // `machine remove` goes on to end the machine's access, and has its own advice.
+    if (!deletes && !isRemote(host)) host.print(`\n${describeNextSteps(outcomes, flags, invocationOf(layout, host))}`);
   });
 }
 

@@ -10,6 +10,8 @@ export { NODE_EVICTIONS } from '../tables/node-evictions.js';
 export type { JoinToken } from '../tables/join-tokens.js';
 export { JOIN_TOKENS } from '../tables/join-tokens.js';
 export type { RegionIdentity } from '../tables/region-identity.js';
+export { MACHINES } from '../tables/machines.js';
+export type { MachineRecord } from '../tables/machines.js';
 export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.js';
 export type { RestartSlot } from '../tables/restart-slots.js';
 export { RESTART_SLOTS } from '../tables/restart-slots.js';

@@ -13,6 +13,7 @@ import { IMPORT_RECORDS } from './imports.js';
 import { JOB_CHILDREN, PERIODIC_LAUNCHES } from './launches.js';
 import { JOB_SUBMISSIONS, JOB_VERSIONS, JOBS, SCALING_EVENTS } from './jobs.js';
 import { JOIN_TOKENS } from './join-tokens.js';
+import { MACHINES } from './machines.js';
 import { NODE_EVICTIONS } from './node-evictions.js';
 import { NODE_SECRETS, NODES } from './nodes.js';
 import { REGION_IDENTITY } from './region-identity.js';
@@ -70,4 +71,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   APPS,
   APP_CONTENTS,
   DOMAIN_OWNERS,
+  MACHINES,
 ];

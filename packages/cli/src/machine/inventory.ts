@@ -1,0 +1,165 @@
+import type { AgentMember, ApiClient, MachineRecord, NodeListStub, RaftServer } from '@steppe/api';
+import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { mapLimit } from '@steppe/runtime/internal';
+import { unbracketHost } from '@steppe/values/internal';
+import { needQuorum } from '../doctor/checks/quorum.js';
+import { hasLeft } from '../doctor/facts/region-facts.js';
+import { connectionOf, createCommandClient } from '../shared/command.js';
+import type { MachineFacts } from './machine-facts.js';
+
+interface Agent {
+  readonly id: string;
+  readonly name: string;
+  readonly state: 'ready' | 'initializing' | 'draining' | 'ineligible' | 'down' | 'left' | 'evicted';
+  /** These are empty if the region has forgotten the agent. */
+  readonly version: string;
+  readonly address: string;
+  readonly outerAddress: string;
+}
+
+export interface Server extends Agent {
+  /** Its name in gossip; empty if it is not listed there. */
+  readonly member: string;
+  /** Whether the quorum counts it. */
+  readonly isVoter: boolean;
+}
+
+/** A machine as its region knows it. */
+export interface RegionMachine {
+  readonly name: string;
+  readonly server: Server | undefined;
+  readonly client: Agent | undefined;
+  /** Absent for a machine that was set up by hand, or by an earlier release. */
+  readonly record: MachineRecord | undefined;
+}
+
+export const agentsOf = ({ server, client }: RegionMachine): readonly Agent[] =>
+  [server, client].filter((agent) => agent !== undefined);
+
+export const addressesOf = (machine: RegionMachine): readonly string[] =>
+  agentsOf(machine).flatMap(({ address, outerAddress }) => [address, outerAddress].filter(Boolean));
+
+export const isGone = ({ state }: Agent): boolean => state === 'left' || state === 'evicted';
+export const isUp = (agent: Agent): boolean => agent.state !== 'down' && !isGone(agent);
+
+/** Names and addresses return with a reinstallation, so only an ID tells what a login has reached. */
+export const isSameMachine = ({ server, client }: RegionMachine, { serverId, nodeId }: MachineFacts): boolean =>
+  server?.id === serverId || client?.id === nodeId;
+
+/** The machines of the region, with servers first. */
+export async function readInventory(source: Parameters<typeof connectionOf>[0]): Promise<readonly RegionMachine[]> {
+  const client = createCommandClient(source);
+  const [servers, nodes, records = []] = await Promise.all([
+    readServers(client, connectionOf(source).region),
+    readNodes(client),
+    // Servers up to 0.5.0 have no records.
+    unlessMissing(client.get('/v1/steppe/machines')),
+  ]);
+  return groupAgents(servers, nodes, records).toSorted(
+    (a, b) => Number(a.server === undefined) - Number(b.server === undefined) || a.name.localeCompare(b.name, 'en'),
+  );
+}
+
+function groupAgents(
+  servers: readonly Server[],
+  nodes: readonly Agent[],
+  records: readonly MachineRecord[],
+): readonly RegionMachine[] {
+  const free = new Map(nodes.map((node) => [node.id, node]));
+  const take = (id = ''): Agent | undefined => {
+    const node = free.get(id);
+    free.delete(id);
+    return node;
+  };
+  const recorded = records.flatMap((record): RegionMachine[] => {
+    const { Name: name, ServerID, NodeID, Evicted, Removed } = record;
+    const [known, node] = [servers.find(({ id }) => id === ServerID), take(NodeID)];
+    if (Removed && known === undefined && node === undefined) return [];
+    // Garbage collection removes a node that is down, although it may return.
+    const client = node ?? (NodeID === '' ? undefined : forgotten(NodeID, name, Evicted ? 'evicted' : 'down'));
+    const left = ServerID === '' ? undefined : { ...forgotten(ServerID, name, 'left'), member: '', isVoter: false };
+    return [{ name: (known ?? node)?.name ?? name, server: known ?? left, client, record }];
+  });
+  const others = servers
+    .filter(({ id }) => !records.some(({ ServerID }) => ServerID === id))
+    .map((server): RegionMachine => ({ name: server.name, server, client: undefined, record: undefined }));
+  const paired = [...recorded, ...others].map((machine) => {
+    const { server, client } = machine;
+    if (server === undefined || client !== undefined) return machine;
+    const beside = [...free.values()].filter((node) => isBeside(node, server));
+    return { ...machine, client: take((beside.find(isUp) ?? beside[0])?.id) };
+  });
+  return [
+    ...paired,
+    ...[...free.values()].map((client) => ({ name: client.name, server: undefined, client, record: undefined })),
+  ];
+}
+
+/** An address alone proves little: a new machine may have that of a lost one, and many agents share loopback. */
+const isBeside = (node: Agent, server: Server): boolean =>
+  node.address === server.address &&
+  (node.name === server.name || (isUp(node) && isUp(server) && !/^(?:127\.|::1$)/.test(node.address)));
+
+const forgotten = (id: string, name: string, state: Agent['state']): Agent => ({
+  id,
+  name,
+  state,
+  version: '',
+  address: '',
+  outerAddress: '',
+});
+
+const versionOf = (build = ''): string => build.split('+steppe.')[1] ?? build;
+
+async function readServers(client: ApiClient, given: string): Promise<readonly Server[]> {
+  const [{ Members, ServerRegion }, storage] = await Promise.all([
+    client.get('/v1/agent/members'),
+    unlessDenied(client.get('/v1/operator/raft/configuration')),
+  ]);
+  const region = given || ServerRegion;
+  const members = Members.filter(({ Tags }) => Tags?.['region'] === region);
+  const peers = needQuorum(members) ? (storage?.Servers ?? []) : [];
+  const nameOf = (member: string): string => member.replace(`.${region}`, '');
+  const ofMember = ({ Name, Addr, Status, Tags }: AgentMember): Server => ({
+    id: Tags?.['id'] ?? '',
+    name: nameOf(Name),
+    state: Status === 'alive' ? 'ready' : Status === 'failed' ? 'down' : 'left',
+    version: versionOf(Tags?.['build']),
+    address: Addr ?? '',
+    outerAddress: Tags?.[OUTER_ADDRESS_TAG] ?? '',
+    member: Name,
+    isVoter: peers.some(({ ID, Voter }) => Voter && ID === Tags?.['id']),
+  });
+  // Gossip forgets a failed server after some days, but the quorum still counts it.
+  const ofPeer = ({ ID, Node, Address, Voter }: RaftServer): Server => ({
+    ...forgotten(ID, nameOf(Node), 'down'),
+    address: unbracketHost(Address.replace(/:\d+$/, '')),
+    member: '',
+    isVoter: Voter,
+  });
+  const listed = members.map(ofMember);
+  return [...listed, ...peers.filter(({ ID }) => !listed.some(({ id }) => id === ID)).map(ofPeer)];
+}
+
+async function readNodes(client: ApiClient): Promise<readonly Agent[]> {
+  return mapLimit(await client.get('/v1/nodes'), 8, async (stub) => {
+    const node = await unlessMissing(client.get('/v1/node/{id}', { id: stub.ID }));
+    return {
+      id: stub.ID,
+      name: stub.Name,
+      state: stateOf(stub),
+      version: versionOf(stub.Version),
+      address: stub.Address,
+      outerAddress: node?.Attributes?.[OUTER_ADDRESS_ATTRIBUTE] ?? '',
+    };
+  });
+}
+
+function stateOf(node: NodeListStub): Agent['state'] {
+  const { Status, Drain, SchedulingEligibility, Unheard } = node;
+  // After a restore, a lost node is ready for some minutes.
+  if (Status === 'down' || Status === 'disconnected' || Unheard === true) return hasLeft(node) ? 'left' : 'down';
+  if (Drain) return 'draining';
+  return SchedulingEligibility === 'ineligible' ? 'ineligible' : Status;
+}

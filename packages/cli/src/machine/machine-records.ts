@@ -1,0 +1,39 @@
+import { unlessMissing } from '@steppe/api/internal';
+import { savedConnection } from '@steppe/setup';
+import { rememberMachine } from '@steppe/setup/internal';
+import { errorMessage } from '@steppe/values';
+import { warnTo } from '../app/event-printer.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { connectionOf, createCommandClient } from '../shared/command.js';
+import { sharesCa } from './cluster.js';
+import { resolveDestination, type Workstation } from './destinations.js';
+import type { Machine } from './machines.js';
+
+/** Lists a machine in the saved connection, unless that is for another cluster. An upgrade then works without a leader. */
+export function rememberDestination({ destination, facts }: Machine, { environment }: CliIo): void {
+  if (sharesCa(facts, savedConnection(environment)?.caCert)) rememberMachine(destination, environment);
+}
+
+/** Tells the region how a machine is reached, so that other workstations can upgrade and remove it. A failure only warns. */
+export async function recordMachine(machine: Machine, workstation: Workstation): Promise<void> {
+  const { destination, facts } = machine;
+  const { io } = workstation;
+  rememberDestination(machine, io);
+  if (!sharesCa(facts, connectionOf({ flags: {}, io }).caCert)) return;
+  try {
+    const { login } = await resolveDestination(destination, workstation);
+    const record = {
+      Name: (facts.server ?? facts.client)?.name ?? '',
+      ServerID: facts.serverId,
+      NodeID: facts.nodeId,
+      Destination: destination,
+      Login: login,
+    };
+    // Servers up to 0.5.0 have no records. Their upgrade stores them.
+    await unlessMissing(createCommandClient({ flags: {}, io }).put('/v1/steppe/machines', {}, record));
+  } catch (error) {
+    warnTo(io)(
+      `Other workstations do not know ${destination}, because the region has not stored it: ${errorMessage(error)}\nTo store it, repeat this command with a management token that reaches the servers.`,
+    );
+  }
+}

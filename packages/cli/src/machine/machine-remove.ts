@@ -1,0 +1,195 @@
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { readDrainWarnings, unlessMissing } from '@steppe/api/internal';
+import { isSshDestination } from '@steppe/domain/internal';
+import { savedConnection } from '@steppe/setup';
+import { forgetMachine, preferServer } from '@steppe/setup/internal';
+import { errorMessage, goQuote } from '@steppe/values';
+import { oneLine, unbracketHost, withErrorPrefix } from '@steppe/values/internal';
+import { warnTo } from '../app/event-printer.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
+import { requireArgument } from '../shared/require-argument.js';
+import { tryQuery } from '../shared/try-query.js';
+import {
+  chooseDestination,
+  hostOf,
+  leadsTo,
+  readOwnDestinations,
+  resolveDestination,
+  type Workstation,
+} from './destinations.js';
+import { addressesOf, agentsOf, isSameMachine, isUp, readInventory, type RegionMachine } from './inventory.js';
+import { machineTable } from './machine-list.js';
+import { planOf, runPlan, SSH_FLAGS, withMachines, type Machine, type Plan, type Step } from './machines.js';
+import { checkQuorum, listLosses } from './removal-rules.js';
+import { removalSteps } from './removal-steps.js';
+
+interface Context extends Workstation {
+  readonly client: ApiClient;
+}
+
+/** A root shell on the machine, or why there is none. */
+type Access = Machine | string;
+
+const SHORT_ID = 8;
+const ERASE = '`steppe leave -force -delete-data`';
+
+export const machineRemove = defineCommand({
+  flags: { ...SSH_FLAGS, yes: { kind: 'bool', usage: 'do not ask for confirmation, even if volumes are lost' } },
+  takes: '<name, id, address or user@host>',
+  help: 'Takes a machine out of the cluster for good: drains and evicts its node, removes its server without losing the quorum, and stops its agents over SSH. Also removes a machine that is lost. Names the volumes that the cluster loses, and deletes no data. Needs a management token, and can be repeated.',
+  hasOwnAdvice: true,
+  run: async ({ flags, args, io }) => {
+    const given = requireArgument(args, '<machine>');
+    if (args.length > 1) throw new UsageError('This command removes one machine at a time');
+    const client = createCommandClient({ flags: {}, io });
+    const context = { flags, io, client };
+    const inventory = await withErrorPrefix('Nothing was changed, because the machines cannot be read: ', async () => {
+      await requireManagement(client);
+      return readInventory({ flags: {}, io });
+    });
+    const { target, destination } = await findMachine(given, inventory, context);
+    const warnings = target.server === undefined ? [] : checkQuorum(target.server, inventory);
+    // The first value of an option counts, so the user's own comes first.
+    const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? 30 : 5}`;
+    const ssh = { ...flags, 'ssh-option': [...(flags['ssh-option'] ?? []), timeout] };
+    const destinations = destination === undefined ? [] : [destination];
+    let problem = 'No SSH destination of it is known.';
+    const onUnreachable = (_: string, error: unknown): void => void (problem = errorMessage(error));
+    await withMachines(destinations, { flags: ssh, io, onUnreachable }, async ([machine], questions) => {
+      const access = machine === undefined ? problem : checkAccess(machine, target);
+      await runPlan(await planRemoval({ target, access, warnings }, context), context, questions);
+    });
+    return 0;
+  },
+});
+
+/** Other tokens do not see all volumes and voters. */
+async function requireManagement(client: ApiClient): Promise<void> {
+  await client.get('/v1/operator/raft/configuration').catch((error: unknown) => {
+    if (!(error instanceof UnexpectedResponse)) throw error;
+    const advice =
+      error.status === 403
+        ? 'This command needs a management token.'
+        : 'It needs a quorum of the servers. `steppe doctor` says how to restore one.';
+    throw new Error(`${error.message}\n${advice}`, { cause: error });
+  });
+}
+
+async function findMachine(
+  given: string,
+  inventory: readonly RegionMachine[],
+  context: Context,
+): Promise<{ readonly target: RegionMachine; readonly destination: string | undefined }> {
+  const named = inventory.filter(
+    (machine) =>
+      addressesOf(machine).includes(unbracketHost(given)) ||
+      machine.record?.Destination === given ||
+      agentsOf(machine).some(({ id, name }) => name === given || (given.length >= SHORT_ID && id.startsWith(given))),
+  );
+  const typed = named.length === 0 && isSshDestination(given) ? await resolveDestination(given, context) : undefined;
+  const isReached = (machine: RegionMachine): boolean =>
+    typed !== undefined && (leadsTo(typed, machine) || addressesOf(machine).includes(hostOf(typed.login)));
+  const matches = [...named, ...inventory.filter(isReached)];
+  const [target] = matches;
+  if (target === undefined)
+    throw new Error(`The region has no machine ${goQuote(given)}. \`steppe machine list\` shows those that it has.`);
+  if (matches.length > 1)
+    throw new Error(`${goQuote(given)} matches several machines. Pass the ID of one.\n\n${machineTable(matches)}`);
+  const destination = typed?.given ?? (await chooseDestination(target, await readOwnDestinations(context), context));
+  return { target, destination };
+}
+
+function checkAccess(machine: Machine, target: RegionMachine): Access {
+  const { destination, facts } = machine;
+  if (!isSameMachine(target, facts)) return `${destination} does not have its agents.`;
+  return facts.current === '' ? `Steppe was installed on ${destination} by other means.` : machine;
+}
+
+async function planRemoval(
+  { target, access, warnings }: { target: RegionMachine; access: Access; warnings: readonly string[] },
+  context: Context,
+): Promise<Plan> {
+  const { flags, io, client } = context;
+  const { name, server, client: node } = target;
+  if (typeof access === 'string' && server !== undefined && isUp(server)) {
+    throw new Error(
+      `Nothing was changed, because the server ${name} is listed as alive, and would join again. ${access}\nPass a destination that works, as USER@HOST, or run \`steppe leave\` on it first. If it has just been lost, repeat this command in a minute.`,
+    );
+  }
+  const machine = typeof access === 'string' ? undefined : access;
+  const steps = [...(await connectionSteps(target, io)), ...removalSteps({ target, machine, client, io })];
+  const losses = node === undefined || node.state === 'evicted' ? [] : await listLosses(client, node.id);
+  const outages = node !== undefined && isUp(node) ? await readDrainWarnings(client, node.id).catch(() => []) : [];
+  for (const warning of [...warnings, ...outages]) warnTo(io)(oneLine(warning));
+  const plan = planOf(`To remove ${oneLine(name)}, this will:`, steps);
+  const text = [
+    plan.text,
+    losses.length > 0 && ['The cluster loses:', ...losses.map(oneLine)].join('\n  - '),
+    typeof access === 'string' && `Nothing is done on the machine itself. ${access}`,
+  ]
+    .filter(Boolean)
+    .join('\n');
+  const apply = async (): Promise<void> => {
+    if (losses.length > 0 && io.isInputTerminal !== true && flags.yes !== true)
+      throw new Error('Nothing was changed. To accept these losses without a terminal, pass -yes.');
+    await plan.apply().catch((error: unknown) => {
+      throw new Error(`${errorMessage(error)}\n${name} is not removed yet. Repeat this command to go on.`, {
+        cause: error,
+      });
+    });
+    for (const own of await readOwnDestinations(context))
+      if (leadsTo(own, target) || own.given === machine?.destination) forgetMachine(own.given, io.environment);
+    io.writeOut(`${(await describeRest(target, machine !== undefined, client)).join('\n')}\n`);
+  };
+  return { text, apply };
+}
+
+async function describeRest(
+  { name, server, client: node }: RegionMachine,
+  isStopped: boolean,
+  client: ApiClient,
+): Promise<readonly string[]> {
+  const mayReturn =
+    server !== undefined && !isStopped && (await unlessMissing(client.get('/v1/steppe/machines'))) === undefined;
+  return [
+    `${name} is removed.`,
+    isStopped
+      ? `Its data is still on its disk. ${ERASE} there deletes it, after which the machine can be added again.`
+      : `If it still runs or returns, ${node === undefined ? 'its agent keeps' : 'its agents and tasks keep'} running. ${ERASE} there stops that and deletes its data, after which the machine can be added again.`,
+    mayReturn && 'Until then, keep it off: servers of this version let a removed server join again.',
+    server !== undefined &&
+      "Its disk still holds the key of the region's CA, and the state with all secrets. Unless you erase it, run `steppe tls ca rotate`, and replace tokens and secrets.",
+  ].filter((line) => line !== false);
+}
+
+/** Moves the saved connection to a server that answers this workstation. @throws if it would have none */
+async function connectionSteps(target: RegionMachine, io: CliIo): Promise<readonly Step[]> {
+  const source = { flags: {}, io };
+  const hosts = [...addressesOf(target), hostOf(target.record?.Login ?? '')];
+  const isOwn = (url: string): boolean => hosts.includes(unbracketHost(new URL(url).hostname));
+  const { address } = connectionOf(source);
+  if (target.server === undefined || !isOwn(address)) return [];
+  const known = isAddressGiven(source) ? [] : (savedConnection(io.environment)?.servers ?? []);
+  const others = known.filter((url) => !isOwn(url));
+  const answers = await Promise.all(
+    others.map((url) =>
+      tryQuery((signal) =>
+        createCommandClient({ flags: { address: url }, io }).get('/v1/status/leader', {}, { signal }),
+      ),
+    ),
+  );
+  const next = others.find((_, index) => answers[index] !== undefined);
+  if (next === undefined && isUp(target.server)) {
+    throw new Error(
+      `Nothing was changed, because you reach the cluster only through ${target.name}, at ${address}. Connect to another server first.`,
+    );
+  }
+  if (next === undefined) return [];
+  if (io.environment['STEPPE_CONNECTION']) {
+    warnTo(io)(`STEPPE_CONNECTION prefers ${address}. Export the connection again afterwards.`);
+    return [];
+  }
+  const run = async (): Promise<void> => preferServer(next, others, io.environment);
+  return [{ text: `change the address of the saved connection to ${next}`, run }];
+}

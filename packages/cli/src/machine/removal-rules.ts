@@ -1,0 +1,49 @@
+import type { ApiClient } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import { isUp, type RegionMachine, type Server } from './inventory.js';
+
+const namesOf = (servers: readonly Server[]): string => servers.map(({ name }) => name).join(', ');
+
+/** @returns warnings about the servers that remain. @throws if the region cannot do without this one */
+export function checkQuorum(target: Server, inventory: readonly RegionMachine[]): readonly string[] {
+  const others = inventory.flatMap(({ server }) => (server === undefined || server === target ? [] : [server]));
+  if (!others.some(isUp)) {
+    throw new Error(
+      `Nothing was changed, because ${target.name} is the last working server, with the state of the region. Add another first.\nTo end the region, run \`steppe backup\`, and then \`steppe leave -last-server\` on that machine.`,
+    );
+  }
+  if (!target.isVoter) return [];
+  const voters = others.filter(({ isVoter }) => isVoter);
+  const down = voters.filter((server) => !isUp(server));
+  if (2 * down.length >= voters.length) {
+    const remedy =
+      down.length > 0 ? `Start or remove these first: ${namesOf(down)}.` : 'Wait until the new servers have a vote.';
+    throw new Error(
+      `Nothing was changed, because the other servers have no majority without ${target.name}. ${remedy}`,
+    );
+  }
+  if (voters.length - down.length > Math.floor(voters.length / 2) + 1) return [];
+  const rest = namesOf(voters.filter(isUp));
+  return [
+    `The region then stops if ${voters.length === 1 ? rest : `one of ${rest}`} fails. \`steppe machine add -server USER@HOST\` adds a server.`,
+  ];
+}
+
+/** What cannot move to another node. Each text continues "The cluster loses". */
+export async function listLosses(client: ApiClient, nodeId: string): Promise<readonly string[]> {
+  const [created, node, ingress] = await Promise.all([
+    client.get('/v1/volumes', { type: 'host', namespace: '*', node_id: nodeId }),
+    unlessMissing(client.get('/v1/node/{id}', { id: nodeId })),
+    unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
+  ]);
+  const configured = Object.entries(node?.HostVolumes ?? {}).filter(([, { ID }]) => !ID);
+  const hasIngress = ingress?.Stop === false && ingress.Constraints?.some(({ RTarget }) => RTarget === nodeId) === true;
+  return [
+    ...created.map(
+      ({ Name, Namespace, HostPath }) => `the volume "${Name}" of the namespace "${Namespace}", in ${HostPath}`,
+    ),
+    ...configured.map(([name, { Path }]) => `the configured volume "${name}", in ${Path}`),
+    ...(hasIngress ? ['the ingress, and so all domains, until you run `steppe ingress enable -node=NODE`'] : []),
+  ];
+}
