@@ -6,6 +6,7 @@ import {
   type AgentConfig,
   type LoadedConfig,
 } from '@steppe/config';
+import { followInterface } from '@steppe/config/internal';
 import type { LoadedExtension } from '@steppe/extension';
 import { abandonLookups } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -34,9 +35,12 @@ export async function runAgentCommand(
   const agentProcess = nodeProcess(process);
   const { failureCode = 1 } = agentProcess;
   const load = (): LoadedConfig =>
-    loadAgentConfig(
-      { flags: parseAgentFlags(args), environment: process.env },
-      { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
+    followInterface(
+      loadAgentConfig(
+        { flags: parseAgentFlags(args), environment: process.env },
+        { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
+      ),
+      machineInterfaces,
     );
   let loaded: LoadedConfig;
   try {

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { isObject } from '@steppe/values/internal';
 import type { Agent } from '../lifecycle/agent.js';
 import { startBanner } from './banner.js';
 
@@ -31,6 +32,11 @@ const LEAVE_TIMEOUT_MS = 5_000;
 const STOP_TIMEOUT_MS = 30_000;
 /** The tasks of a group stop in up to three waves. */
 const STOP_WAVES = 3;
+const ADDRESS_ADVICE =
+  '. This machine does not have that address. If `steppe init` or `steppe join` has set it up, `steppe start` moves the agent to its new one. Otherwise, correct bind_addr.';
+
+const lacksAddress = (error: unknown): boolean =>
+  isObject(error) && (error['code'] === 'EADDRNOTAVAIL' || lacksAddress(error['cause']));
 
 /**
  * Runs an agent until a signal ends it. SIGHUP reloads the configuration; settings that cannot be applied keep their
@@ -71,7 +77,7 @@ export async function runAgent(create: () => Agent, config: AgentConfig, process
         await agent.start();
       } catch (error) {
         if (signals > 0) return;
-        process.writeError(`==> ${errorMessage(error)}\n`);
+        process.writeError(`==> ${errorMessage(error)}${lacksAddress(error) ? ADDRESS_ADVICE : ''}\n`);
         resolve(failureCode);
         return;
       }

@@ -24,3 +24,4 @@ export { vaultTlsWarnings } from '../validate/unused-tls.js';
 export { otlpSettings } from '../schema/otlp-settings.js';
 export type { OtlpSettings } from '../schema/otlp-settings.js';
 export { DEFAULT_UPLOAD_LIMITS } from '../schema/agent-schema.js';
+export { followInterface } from '../addresses/follow-interface.js';

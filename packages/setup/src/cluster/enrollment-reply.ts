@@ -14,7 +14,7 @@ export interface Enrollment {
   /** The server's `dns.node_namespaces`. */
   readonly dnsNamespaces: string[];
   readonly hasStrictNamespaces: boolean | undefined;
-  readonly servers: readonly { readonly rpc: Endpoint; readonly gossip: Endpoint }[];
+  readonly servers: readonly { readonly rpc: Endpoint; readonly gossip: Endpoint; readonly outerRpc?: Endpoint }[];
   readonly introductionToken: string | undefined;
   /** The pool that the introduction is for. */
   readonly nodePool: string;
@@ -50,9 +50,13 @@ const ENDPOINT = v.nonOptional(
 );
 
 export const SERVERS = v.pipe(
-  v.array(v.object({ RPCAddress: ENDPOINT, GossipAddress: ENDPOINT })),
+  v.array(v.object({ RPCAddress: ENDPOINT, GossipAddress: ENDPOINT, OuterRPCAddress: v.optional(ENDPOINT) })),
   v.nonEmpty(),
-  v.mapItems(({ RPCAddress, GossipAddress }) => ({ rpc: RPCAddress, gossip: GossipAddress })),
+  v.mapItems(({ RPCAddress, GossipAddress, OuterRPCAddress }) => ({
+    rpc: RPCAddress,
+    gossip: GossipAddress,
+    ...(OuterRPCAddress && { outerRpc: OuterRPCAddress }),
+  })),
 );
 
 /** The addresses for the configuration of an agent. */

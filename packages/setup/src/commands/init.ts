@@ -101,9 +101,14 @@ async function joinCommands(
   const ofServer = settings.isSingle
     ? ''
     : `\nTo add a server, run this on it. Three survive the loss of one:\n  steppe ${await command('server')}\n`;
+  const { outerAddress: outer, httpPort: port } = settings;
+  const outside =
+    outer === '' || outer === settings.address
+      ? ''
+      : `\nOutside the network of this server, give a client the address ${shellWord(formatEndpoint({ host: outer, port }))} instead.`;
   return `${ofServer}
 To add a client, run this on it, with steppe or steppe-worker:
-  steppe ${await command('client')}
+  steppe ${await command('client')}${outside}
 
 Keep join tokens secret. Those for servers expire in ${JOIN_TOKEN_TTL.server}, and for clients in ${JOIN_TOKEN_TTL.client}; \`steppe join-token create\` makes new ones.`;
 }

@@ -1,4 +1,5 @@
 import { parseJoinToken, type JoinTokenParts } from '@steppe/certificates/internal';
+import { preferIpv4 } from '../cluster/server-routes.js';
 import { refusal, refuseIfAny, type Problem } from '../errors.js';
 import { withLock } from '../machine/lock.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
@@ -31,7 +32,7 @@ export async function joinCluster(flags: JoinFlags, args: readonly string[], hos
   const layout = layoutOf(token.role, flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
   await withLock(layout.configDir, host.clock, async () => {
-    const installation = await enlist({ layout, flags, server, token }, host);
+    const installation = await enlist({ layout, flags, server: await preferIpv4(server), token }, host);
     finishJoin(installation, host);
     if (installation.settings.hasAcls && !isRemote(host)) host.print(TOKEN_ADVICE[token.role]);
   });

@@ -15,8 +15,14 @@ interface Network {
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
 /** Empty if the machine lacks the address. */
-export const deviceOf = (address: string, interfaces: Network['interfaces']): string =>
+const deviceOf = (address: string, interfaces: Network['interfaces']): string =>
   interfaces.find((each) => each.address === address)?.interface ?? '';
+
+/** Behind NAT, only the bound address has one. */
+export const ownDevice = (
+  { address, bind }: Pick<Settings, 'address' | 'bind'>,
+  interfaces: Network['interfaces'],
+): string => deviceOf(address, interfaces) || (isLoopback(bind) ? '' : deviceOf(bind, interfaces));
 
 /** The settings with the addresses that the flags ask for, or with the successor of one that the machine has lost. */
 export function relocated(settings: Settings, flags: StartFlags, network: Network): Settings {
@@ -27,19 +33,22 @@ export function relocated(settings: Settings, flags: StartFlags, network: Networ
     : !network.canBind;
   const successor = isLost ? successorOf(settings, network) : undefined;
   const isDirect = settings.bind === settings.address;
-  const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? settings.address;
-  const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
-  const device = address === settings.address ? settings.device : deviceOf(address, network.interfaces);
   const { 'outer-address': outerAddress = settings.outerAddress, 'close-ports': closesPorts = settings.closesPorts } =
     flags;
+  // A machine that advertises its outer address goes on doing so.
+  const kept = (!isDirect && settings.address === settings.outerAddress && outerAddress) || settings.address;
+  const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? kept;
+  const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
+  const device = address === settings.address ? settings.device : ownDevice({ address, bind }, network.interfaces);
   return { ...settings, address, bind, device, outerAddress, closesPorts };
 }
 
 /** Never guesses another interface: that of the cluster may only be down, and the other one public. */
-function successorOf({ device, address }: Settings, { interfaces, route }: Network): string | undefined {
+function successorOf({ device, address, bind }: Settings, { interfaces, route }: Network): string | undefined {
   if (route !== undefined && !isLoopback(route)) return route;
+  const family = isIP(isWildcard(bind) ? address : bind);
   const candidates = interfaces.filter(
-    (each) => each.interface === device && isIP(each.address) === isIP(address) && !LINK_LOCAL.test(each.address),
+    (each) => each.interface === device && isIP(each.address) === family && !LINK_LOCAL.test(each.address),
   );
   return candidates.length === 1 ? candidates[0]?.address : undefined;
 }

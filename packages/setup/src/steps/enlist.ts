@@ -2,16 +2,19 @@ import { createKey } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
 import { privateAddress } from '@steppe/values';
 import { printable } from '../cluster/agent-api.js';
-import { enroll } from '../cluster/enroll.js';
+import { enroll, type Admission } from '../cluster/enroll.js';
 import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
 import { findUnreachablePorts } from '../cluster/reachability.js';
+import { isAdvertised, reachedServers } from '../cluster/server-routes.js';
+import { fetchSourceAddress } from '../cluster/source-address.js';
 import type { JoinFlags } from '../commands/flags.js';
 import { failure, listProblems, problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
+import { judgeNat } from '../plan/nat.js';
 import { hostsOf, invalidSettings, settingsOf, type Settings } from '../plan/settings.js';
 import { answerIn, contactRegion, type Contact } from './contact-region.js';
 import {
@@ -98,11 +101,12 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
   if (fixed.datacenter !== '' && fixed.datacenter !== (flags.datacenter ?? fixed.datacenter)) {
     problems.push({ cause: `The token is for the datacenter ${fixed.datacenter}.`, remedy: 'Leave out -datacenter.' });
   }
-  refuseIfAny([...problems, ...(await findUnreachablePorts(layout.role, enrollment, host.warn))]);
+  const network = await checkNetwork(request, { settings: survey.settings, enrollment }, host);
+  refuseIfAny([...problems, ...network.problems]);
 
   const { certificate, ca, region, hasAcls, nodePool, ofServer } = enrollment;
   const settings: Settings = {
-    ...survey.settings,
+    ...network.settings,
     region,
     regionId: answerIn(await fetchJoinStatus(enrollment.api, undefined))?.regionId ?? '',
     hasAcls,
@@ -111,7 +115,6 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
     nodePool,
     nodeClass: fixed.nodeClass || undefined,
     datacenter: flags.datacenter ?? enrollment.datacenter,
-    servers: serversOf(layout.role, enrollment),
     ...(ofServer && {
       gossipKey: ofServer.gossipKeys[0] ?? '',
       certificateTtl: ofServer.certificateTtl.replace(/(?<=h)0m0s$/, ''),
@@ -137,6 +140,39 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
   if (enrollment.introductionToken !== undefined) writeIntroductionToken(layout, enrollment.introductionToken);
   await startAgent(installation, { ...survey, hasNewCertificate: false, witness: server }, host);
   return installation;
+}
+
+/** Tries the ways to the servers. @returns the settings with the servers that the machine reaches */
+async function checkNetwork(
+  { layout: { role }, flags, server }: Request,
+  { settings, enrollment }: { readonly settings: Settings; readonly enrollment: Admission },
+  host: SetupHost,
+): Promise<{ readonly settings: Settings; readonly problems: readonly Problem[] }> {
+  const { api } = enrollment;
+  const servers = await reachedServers(role, enrollment.servers, server);
+  const detour = isAdvertised(server, enrollment.servers) ? undefined : server;
+  const innerHosts = enrollment.servers.map(({ rpc, gossip }) => (role === 'server' ? gossip : rpc).host);
+  const [closed, innerSource] = await Promise.all([
+    findUnreachablePorts(role, { ...enrollment, servers }, host.warn),
+    // The way through an outer address or a load balancer does not show how the servers see their neighbours.
+    fetchSourceAddress(detour === undefined ? [api] : innerHosts.map((inner) => ({ ...api, host: inner }))),
+  ]);
+  const verdict = judgeNat({
+    role,
+    settings,
+    isAddressGiven: flags.address !== undefined,
+    localAddresses: host.interfaces().map(({ address }) => address),
+    detour,
+    innerHosts,
+    hasClosedPorts: closed.length > 0,
+    isInside: innerSource !== undefined,
+    source: innerSource ?? (await fetchSourceAddress([api])) ?? '',
+  });
+  if (verdict.warning !== undefined) host.warn(verdict.warning);
+  return {
+    settings: { ...verdict.settings, servers: serversOf(role, { servers }) },
+    problems: [...closed, ...(verdict.problem === undefined ? [] : [verdict.problem])],
+  };
 }
 
 async function enlistAgain(

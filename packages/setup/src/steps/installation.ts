@@ -22,7 +22,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { configurationOf } from '../plan/configuration.js';
 import { parseEndpoint } from '../plan/endpoint.js';
 import { KEY_FILES, type Layout } from '../plan/layout.js';
-import { deviceOf } from '../plan/relocation.js';
+import { ownDevice } from '../plan/relocation.js';
 import { localAddress, SETTINGS, type Settings } from '../plan/settings.js';
 
 /** An agent whose keys exist. Its other files can be written from this at any time. */
@@ -57,9 +57,9 @@ export function readInstallation(layout: Layout, host: SetupHost): Installation 
   const { settings, certificate } = reading(layout.record, () => decodeRecord(readFileSync(layout.record, 'utf8')));
   for (const file of [layout.ca, layout.key]) reading(file, () => readFileSync(file));
   const edited = isPresent(layout.config) ? reading(layout.config, () => configuredSettings(layout, host)) : {};
-  const { address = settings.address } = edited;
+  const { address = settings.address, bind = settings.bind } = edited;
   // An address that the user has entered may be the outer one of NAT, which must not count as lost.
-  const device = address === settings.address ? settings.device : deviceOf(address, host.interfaces());
+  const device = address === settings.address ? settings.device : ownDevice({ address, bind }, host.interfaces());
   return { layout, settings: { ...settings, ...edited, device }, certificate };
 }
 

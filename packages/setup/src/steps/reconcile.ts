@@ -1,6 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { serversOf } from '../cluster/enrollment-reply.js';
+import { reachedServers } from '../cluster/server-routes.js';
 import { updateConnection } from '../connection/save-connection.js';
 import { refuseIfAny, type Problem } from '../errors.js';
 import { hasBegunToLeave } from '../leave/ask-agent.js';
@@ -10,8 +11,7 @@ import type { SetupHost } from '../machine/setup-host.js';
 import { formatEndpoint } from '../plan/endpoint.js';
 import { reconfigured } from '../plan/reconfiguration.js';
 import { hasNewNetwork } from '../plan/relocation.js';
-import { localAddress, type Settings } from '../plan/settings.js';
-import type { StartFacts } from '../plan/start-plan.js';
+import { isWildcard, localAddress, type Settings } from '../plan/settings.js';
 import { readAgentData, type AgentData } from './agent-data.js';
 import type { Contact } from './contact-region.js';
 import {
@@ -21,9 +21,8 @@ import {
   updateRecord,
   type Installation,
 } from './installation.js';
-import { stopAgent } from './local-agents.js';
 import { refreshCredentials } from './refresh-credentials.js';
-import { findAgentProblem, isHeldBack } from './start-agent.js';
+import { findAgentProblem, isHeldBack, stopForRestart, type AgentStart } from './start-agent.js';
 import type { Survey } from './survey.js';
 
 interface Situation {
@@ -56,13 +55,13 @@ const KEYRING = 'serf.keyring';
 export async function reconcile(
   situation: Situation,
   host: SetupHost,
-): Promise<{ readonly installation: Installation; readonly facts: StartFacts }> {
+): Promise<{ readonly installation: Installation; readonly facts: AgentStart }> {
   const { earlier, survey, contact } = situation;
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));
   if (repair.isStuck) host.print(`Restarting the ${earlier.layout.role}, because the region does not see it.`);
-  if (repair.needsRestart) await stopAgent(earlier, host);
+  const restart = repair.needsRestart ? await stopForRestart(earlier, survey, host) : undefined;
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
     const aside = moveAside(data.directory, host.clock.now());
@@ -75,7 +74,7 @@ export async function reconcile(
   const running = repair.needsRestart ? undefined : survey.running;
   return {
     installation,
-    facts: { ...survey, running, hasNewCertificate, ...(contact && { witness: contact.server }) },
+    facts: { ...survey, running, hasNewCertificate, restart, ...(contact && { witness: contact.server }) },
   };
 }
 
@@ -91,10 +90,9 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const [primaryKey] = contact?.enrollment?.ofServer?.gossipKeys ?? [];
   const keyring = readIfPresent(join(data.directory, KEYRING));
   const hasStaleKeyring = primaryKey !== undefined && keyring?.includes(primaryKey) === false;
-  const peers = peersOf(situation);
+  const peers = isServer || !isWorking ? await peersOf(situation) : [];
   // An agent learns the other servers from any one. A server needs one even if it works, for when it loses its data.
-  const needsPeers =
-    peers.length > 0 && !peers.some((peer) => earlier.settings.servers.includes(peer)) && (isServer || !isWorking);
+  const needsPeers = peers.length > 0 && !peers.some((peer) => earlier.settings.servers.includes(peer));
   const settings = {
     ...survey.settings,
     ...(needsPeers && { servers: peers }),
@@ -123,11 +121,12 @@ async function checkWorking({ earlier, survey, contact }: Situation, host: Setup
 }
 
 /** The other servers, as the agent's configuration lists them. */
-function peersOf({ earlier, survey, contact }: Situation): readonly string[] {
+async function peersOf({ earlier, survey, contact }: Situation): Promise<readonly string[]> {
   if (contact === undefined) return [];
   const { role } = earlier.layout;
   const listed = contact.status ?? contact.enrollment;
-  if (role === 'client') return listed === undefined ? [] : serversOf(role, listed);
+  if (role === 'client')
+    return serversOf(role, { servers: await reachedServers(role, listed?.servers ?? [], contact.server) });
   const port = earlier.settings.serfPort;
   const own = new Set([earlier, survey].map(({ settings }) => formatEndpoint({ host: settings.address, port })));
   // Without a leader the port cannot be looked up, but it is usually the same on all servers.
@@ -171,9 +170,14 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
     host.print(`Updated ${layout.config}.`);
   if (from.address !== to.address) {
     host.print(`The address of the ${layout.role} is now ${to.address}, instead of ${from.address}.`);
-    if (layout.role === 'client')
-      host.warn('Allocations keep their address. Replace those that have ports with `steppe alloc stop`.');
   }
+  // Ports are on the bound address, unless that stands for all.
+  if (layout.role === 'client' && (from.bind !== to.bind || (isWildcard(to.bind) && from.address !== to.address)))
+    host.warn('Allocations keep their address. Replace those that have ports with `steppe alloc stop`.');
+  if (from.outerAddress !== to.outerAddress)
+    host.print(
+      `The ${layout.role} now has ${to.outerAddress === '' ? 'no outer address' : `the outer address ${to.outerAddress}`}.`,
+    );
   const { address, bind, outerAddress, closesPorts, device, gossipKey, regionId } = to;
   const servers = to.servers === from.servers ? recorded.servers : to.servers;
   updateRecord({

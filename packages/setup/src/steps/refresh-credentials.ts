@@ -88,8 +88,11 @@ function findFault({ layout, settings }: Installation, { clock }: SetupHost, off
   if (current === undefined || Date.parse(current.validTo) <= clock.now()) return 'expired certificate';
   if (Date.parse(current.validFrom) > clock.now()) return 'certificate that was not valid yet';
   if (issuerIn(readTrustedCas(layout), chain) === undefined) return OF_PREVIOUS_CA;
-  const hasAddress = (pem: string): boolean =>
-    isIP(settings.address) === 0 || certificatesIn(pem)[0]?.checkIP(settings.address) !== undefined;
-  const canGetAddress = offered === undefined || hasAddress(offered.certificate);
-  return canGetAddress && !hasAddress(chain) ? 'certificate of the previous address' : undefined;
+  const lacks = (address: string): boolean => {
+    const has = (pem: string): boolean => certificatesIn(pem)[0]?.checkIP(address) !== undefined;
+    return isIP(address) !== 0 && !has(chain) && (offered === undefined || has(offered.certificate));
+  };
+  if (lacks(settings.address)) return 'certificate of the previous address';
+  // A client gets only one address.
+  return layout.role === 'server' && lacks(settings.outerAddress) ? 'certificate without the outer address' : undefined;
 }

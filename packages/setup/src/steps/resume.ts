@@ -8,7 +8,7 @@ import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { parseEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { layoutOf } from '../plan/layout.js';
-import { hasMoved } from '../plan/relocation.js';
+import { hasMoved, hasNewNetwork } from '../plan/relocation.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
 import type { UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
@@ -45,15 +45,22 @@ export async function resume(
   return installation;
 }
 
-/** After a server has moved, moves the client that shared its address. */
+/** Passes a server's new addresses and `-close-ports` on to the client that shared its address. */
 export async function moveLocalClient(
   { from, to, flags }: { from: Installation; to: Installation; flags: { dir?: string; 'no-start'?: boolean } },
   host: SetupHost,
 ): Promise<void> {
-  if (to.layout.role !== 'server' || !hasMoved(from.settings, to.settings) || flags['no-start'] === true) return;
+  if (to.layout.role !== 'server' || !hasNewNetwork(from.settings, to.settings) || flags['no-start'] === true) return;
   const client = readInstallation(layoutOf('client', flags.dir, host), host);
   if (client === undefined || hasMoved(client.settings, from.settings)) return;
-  await resume(client, { flags: { address: to.settings.address, bind: to.settings.bind }, server: to }, host);
+  const { address, bind, outerAddress, closesPorts } = to.settings;
+  const changes = {
+    address,
+    bind,
+    ...(outerAddress !== from.settings.outerAddress && { 'outer-address': outerAddress }),
+    ...(closesPorts !== from.settings.closesPorts && { 'close-ports': closesPorts }),
+  };
+  await resume(client, { flags: changes, server: to }, host);
 }
 
 /** The servers that a client asks: the one beside it, or after a move those that can put the new address into its certificate. */

@@ -11,8 +11,9 @@ import { findAddressProblem, listenError } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { hasUnit, checkSystemd } from '../machine/systemd.js';
 import { formatEndpoint, isPort } from '../plan/endpoint.js';
+import { etcdRemedy } from '../plan/etcd-remedy.js';
 import type { Layout } from '../plan/layout.js';
-import { deviceOf, relocated } from '../plan/relocation.js';
+import { ownDevice, relocated } from '../plan/relocation.js';
 import {
   changedFlags,
   invalidAddresses,
@@ -44,9 +45,7 @@ interface Subject {
 
 const USUAL_DIRECTORIES = new Set(['/usr/bin', '/usr/local/bin']);
 const ADDRESS_REMEDY =
-  'Pass one of its addresses as -address. Behind NAT, pass the outer one, and a local one as -bind.';
-const ETCD_REMEDY =
-  'On Debian and Ubuntu: `apt-get install -y etcd-server`, then `systemctl disable --now etcd`, because only the program is needed.';
+  'Pass one of its addresses as -address. Behind NAT, pass the outer one as -outer-address. If the other machines reach it only there, pass that as -address too, and a local one as -bind.';
 
 export async function surveyMachine(subject: Subject, host: SetupHost): Promise<Survey> {
   const { layout, earlier, wanted } = subject;
@@ -71,7 +70,7 @@ export async function surveyMachine(subject: Subject, host: SetupHost): Promise<
       : []),
   ];
   const found = {
-    device: deviceOf(settings.address, host.interfaces()),
+    device: ownDevice(settings, host.interfaces()),
     etcdProgram: etcd.program === undefined || USUAL_DIRECTORIES.has(dirname(etcd.program)) ? '' : etcd.program,
   };
   const wantsStart = flags['no-start'] !== true;
@@ -105,7 +104,7 @@ async function findEtcd({ isFirst }: Settings, host: SetupHost): Promise<{ progr
     const program = await host.findEtcd?.(host.environment['PATH'] ?? '');
     return program === undefined ? {} : { program };
   } catch (error) {
-    const remedy = isFirst ? `${ETCD_REMEDY} For a region with only this server, pass -single instead.` : ETCD_REMEDY;
+    const remedy = etcdRemedy(error, { architecture: process.arch, isFirst });
     return { problem: { cause: errorMessage(error), remedy } };
   }
 }

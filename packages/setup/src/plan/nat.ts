@@ -1,0 +1,68 @@
+import type { AgentRole } from '@steppe/certificates/internal';
+import { isIP } from 'node:net';
+import type { Problem } from '../errors.js';
+import { isLoopback, type Endpoint } from './endpoint.js';
+import { isWildcard, type Settings } from './settings.js';
+
+/** What a joining machine has found out about its way to the servers. */
+export interface NatFacts {
+  readonly role: AgentRole;
+  readonly settings: Settings;
+  readonly isAddressGiven: boolean;
+  readonly localAddresses: readonly string[];
+  /** Where the machine has reached a server, unless the servers advertise that address. */
+  readonly detour: Endpoint | undefined;
+  /** The hosts of the servers, as they advertise them. */
+  readonly innerHosts: readonly string[];
+  readonly hasClosedPorts: boolean;
+  /** Whether a server has answered at its inner address. */
+  readonly isInside: boolean;
+  /** The address from which it has seen this machine come; empty if that is unknown. */
+  readonly source: string;
+}
+
+export interface NatVerdict {
+  readonly settings: Settings;
+  readonly problem?: Problem;
+  readonly warning?: string;
+}
+
+/** Decides whether a machine can join with its addresses. */
+export function judgeNat(facts: NatFacts): NatVerdict {
+  const { role, settings, isAddressGiven, localAddresses, detour, isInside, source } = facts;
+  const { address, bind, outerAddress } = settings;
+  if (facts.hasClosedPorts && !isInside && detour !== undefined)
+    return { settings, problem: serversBehindNat(facts, detour) };
+  // An address that is on no interface is an outer one already.
+  if (!localAddresses.includes(address) || isLoopback(address)) return { settings };
+  const isTranslated = source !== '' && !isLoopback(source) && !localAddresses.includes(source);
+  const cause = `The servers see this machine come from ${source}, not from ${address}, so it is behind NAT.`;
+  if (role === 'server') {
+    if (!isTranslated || !isInside) return { settings };
+    const remedy = `If ${source} leads to this machine, pass -address=${source} -bind=${bind} -outer-address=${source}. If the servers do reach ${address}, pass -address=${address}.`;
+    return isAddressGiven
+      ? {
+          settings,
+          warning: `${cause} Unless they reach ${address}, it cannot join: then pass -address=${source} -bind=${bind}.`,
+        }
+      : { settings, problem: { cause, remedy } };
+  }
+  if (isAddressGiven || (isInside && !isTranslated)) return { settings };
+  // The ingress recognizes a node in another network by this.
+  if (outerAddress !== '' && !isWildcard(bind) && isTranslated)
+    return { settings: { ...settings, address: outerAddress } };
+  if (!isTranslated) return { settings };
+  const hint = `An ingress in another network reaches its tasks only if ${source} leads to this machine, and you repeat this command with -address=${source} -bind=${bind} -outer-address=${source}.`;
+  return { settings, warning: `${cause} ${hint}` };
+}
+
+function serversBehindNat({ role, innerHosts }: NatFacts, { host }: Endpoint): Problem {
+  const outer = isIP(host) === 0 ? '' : ` (${host} for this one)`;
+  return {
+    cause: `This machine reaches a server at ${host}, but not at the addresses that the servers advertise (${innerHosts.join(', ')}). They are probably behind NAT, or in a private network.`,
+    remedy:
+      role === 'client'
+        ? `Run \`steppe start -outer-address=OUTER\` on each server with its public address${outer}, and allow their RPC port there.`
+        : `Servers use one address among themselves. Connect them with a private network. Or run \`steppe start -address=OUTER -bind=INNER -outer-address=OUTER\` on each server in turn with its public address${outer}, and give this one such flags too if it is behind NAT.`,
+  };
+}
