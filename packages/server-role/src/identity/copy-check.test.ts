@@ -17,16 +17,16 @@ async function powerOff(address: string): Promise<void> {
   machines.delete(address);
 }
 
-const call = async (address: string, _: unknown, request: unknown): Promise<unknown> => {
-  const endpoint = machines.get(address)?.check.endpoints[0];
+const call = async (address: string, method: unknown, request: unknown): Promise<unknown> => {
+  const endpoint = machines.get(address)?.check.endpoints.find((each) => each.method === method);
   if (endpoint === undefined || !('handle' in endpoint)) throw new Error('connection refused');
   return endpoint.handle(request as never, {} as never);
 };
 
 /** Boots from a disk that last ran at `a`, beside a server at `peer`. */
-async function boot(address: string, id = 'one', others = ['peer']) {
-  const file = join(createTempDirectory(), 'addresses.json');
-  writeFileSync(file, JSON.stringify({ own: ['a'], others }));
+async function boot(address: string, id = 'one', others = ['peer'], disk?: string) {
+  const file = disk ?? join(createTempDirectory(), 'addresses.json');
+  if (disk === undefined) writeFileSync(file, JSON.stringify({ own: ['a'], others }));
   const hold = new IdentityHold();
   const fatal: Error[] = [];
   const faults = new Map<unknown, string | undefined>();
@@ -49,7 +49,12 @@ async function boot(address: string, id = 'one', others = ['peer']) {
   );
   machines.set(address, { check, id });
   await check.start();
-  return { hold, fatal, faults };
+  const reports = (fault: unknown) =>
+    eventually(async () => {
+      await clock.advance(30_000);
+      expect([faults.size, ...faults.values()]).toEqual([1, fault]);
+    });
+  return { hold, fatal, file, reports };
 }
 
 test('a copy is held back, also while the original restarts, and takes over once that is gone', async () => {
@@ -86,20 +91,36 @@ test('a copy that has booted just before the original ends', async () => {
   });
 });
 
-test('the copy of an only server takes over only when it is restarted, and then warns if the original returns', async () => {
+test('the copy of an only server takes over only when it is restarted, and both warn if the original returns', async () => {
   await boot('a', 'one', []);
   const { hold } = await boot('b', 'one', []);
   await powerOff('a');
   await clock.advance(600_000);
   expect(hold.pending).toBeDefined();
   await powerOff('b');
-  const { faults } = await boot('b', 'one', []);
-  const reports = (fault: unknown) =>
-    eventually(async () => {
-      await clock.advance(30_000);
-      expect([faults.size, ...faults.values()]).toEqual([1, fault]);
-    });
+  const copy = await boot('b', 'one', []);
+  await copy.reports(undefined);
+  const original = await boot('a', 'one', []);
+  await copy.reports(expect.stringContaining('at a runs as this server too'));
+  await original.reports(expect.stringContaining('at b runs as this server too'));
+  await powerOff('b');
+  await original.reports(undefined);
+});
+
+test('an only server that has moved watches its old address after a reboot too, and takes no other server for itself', async () => {
+  const { file, reports } = await boot('b', 'one', []);
   await reports(undefined);
+  await powerOff('b');
+  const moved = await boot('b', 'one', [], file);
+  const restored = await boot('a', 'other', []);
+  await Promise.all([moved.reports(undefined), restored.reports(undefined)]);
+  await powerOff('a');
   await boot('a', 'one', []);
-  await reports(expect.stringContaining('at a runs as this server too'));
+  await moved.reports(expect.stringContaining('at a runs as this server too'));
+});
+
+test('an original does not warn of a copy that is held back', async () => {
+  const original = await boot('a', 'one', []);
+  await boot('b', 'one', []);
+  await original.reports(undefined);
 });

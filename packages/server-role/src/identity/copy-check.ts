@@ -25,8 +25,21 @@ const StatusLocateServer = newerMethod(
   }),
 );
 
+/** Tells the original that its copy at this address leads too. It cannot find that out, because it knows no such address. */
+const StatusReportTwin = newerMethod(
+  defineRpcMethod<{ readonly serverId: string; readonly address: string }, null>('Status.ReportTwin', {
+    callers: ['server'],
+    schema: v.object({ serverId: v.string(), address: v.pipe(v.string(), v.maxLength(300)) }),
+  }),
+);
+
 /** RPC addresses: where this data directory has run lately, and where the other servers were. */
-const ADDRESSES = v.object({ own: v.array(v.string()), others: v.array(v.string()) });
+const ADDRESSES = v.object({
+  own: v.array(v.string()),
+  others: v.array(v.string()),
+  /** Where an only server has run before. Those machines may return at any time. */
+  origins: v.exactOptional(v.array(v.string())),
+});
 type Addresses = v.InferOutput<typeof ADDRESSES>;
 
 const MAX_ADDRESSES = 8;
@@ -39,6 +52,8 @@ const SILENCE_MS = 60_000;
 const PROBATION_MS = 120_000;
 /** How often the only server asks afterwards, because no other one would tell its old machine about it. */
 const WATCH_MS = 30_000;
+/** One report of a copy may be lost without ending the warning. */
+const REPORT_TTL_MS = 2.5 * WATCH_MS;
 
 interface CopyCheckOptions {
   readonly serverId: string;
@@ -74,6 +89,8 @@ export class CopyCheck implements Startable, RpcContribution {
   #sinceMs = 0;
   /** Where it ran before this start. */
   #origins: readonly string[] = [];
+  /** The last report of a copy that leads too. */
+  #report: { readonly address: string; readonly atMs: number } | undefined;
   #unlisten: (() => void) | undefined;
 
   constructor(options: CopyCheckOptions, deps: CopyCheckDeps) {
@@ -92,6 +109,14 @@ export class CopyCheck implements Startable, RpcContribution {
         ...(id === options.serverId && deps.hold.pending === undefined && { run: this.#run }),
         addresses: deps.servers().flatMap((server) => (server.id === id ? server.peerAddress : [])),
       })),
+      rpcEndpoint(StatusReportTwin, async ({ serverId, address }) => {
+        if (serverId !== options.serverId) return null;
+        const isNews = this.#reportedTwin === undefined;
+        this.#report = { address, atMs: deps.clock.monotonic() };
+        // Two machines that watch each other would otherwise wake each other without end.
+        if (isNews) this.#duty.wake();
+        return null;
+      }),
     ];
   }
 
@@ -99,7 +124,8 @@ export class CopyCheck implements Startable, RpcContribution {
     const { file } = this.#options;
     if (file === undefined) return;
     this.#saved = tryDecodeJson(ADDRESSES, await readFile(file, 'utf8').catch(() => '')) ?? this.#saved;
-    this.#origins = this.#formerAddresses;
+    const origins = new Set([...this.#formerAddresses, ...(this.#saved.origins ?? [])]);
+    this.#origins = [...origins].filter((each) => each !== this.#options.address).slice(0, MAX_ADDRESSES);
     await this.#decide();
     this.#unlisten = this.#deps.membership.onDidChange(() => this.#duty.wake());
     this.#duty.start();
@@ -112,6 +138,11 @@ export class CopyCheck implements Startable, RpcContribution {
 
   get #formerAddresses(): readonly string[] {
     return this.#saved.own.filter((each) => each !== this.#options.address);
+  }
+
+  get #reportedTwin(): string | undefined {
+    const { address, atMs = -Infinity } = this.#report ?? {};
+    return this.#deps.clock.monotonic() - atMs < REPORT_TTL_MS ? address : undefined;
   }
 
   async #round(): Promise<number | undefined> {
@@ -133,12 +164,22 @@ export class CopyCheck implements Startable, RpcContribution {
   /** Both machines have taken writes by now, so only an operator can choose. */
   async #watchOrigins(): Promise<number | undefined> {
     const origins = this.#saved.others.length === 0 ? this.#origins : [];
-    const twin = await this.#findOriginal(origins);
+    const original = await this.#findOriginal(origins);
+    const twin = original ?? this.#reportedTwin;
     const fault =
       twin && `the machine at ${twin} runs as this server too, with a state of its own: turn one of them off`;
     this.#deps.logger.faults?.set(this, fault);
     if (fault !== undefined) this.#deps.logger.error(fault);
-    return origins.length === 0 ? undefined : WATCH_MS;
+    if (original !== undefined) await this.#reportTo(original);
+    return origins.length === 0 && twin === undefined ? undefined : WATCH_MS;
+  }
+
+  async #reportTo(original: string): Promise<void> {
+    const { serverId, address } = this.#options;
+    // The next round repeats it, and a server of an earlier release cannot be told.
+    await this.#deps.rpc
+      .call(original, StatusReportTwin, { serverId, address }, { timeoutMs: ASK_MS.moved })
+      .catch(() => undefined);
   }
 
   async #decide(): Promise<void> {
@@ -184,9 +225,11 @@ export class CopyCheck implements Startable, RpcContribution {
   async #save(former: readonly string[]): Promise<void> {
     const { file, address } = this.#options;
     const alive = this.#deps.servers().map(({ peerAddress }) => peerAddress);
+    const others = alive.length > 0 ? alive.toSorted().slice(0, MAX_ADDRESSES) : this.#saved.others;
     const next: Addresses = {
       own: [address, ...former].slice(0, MAX_ADDRESSES),
-      others: alive.length > 0 ? alive.toSorted().slice(0, MAX_ADDRESSES) : this.#saved.others,
+      others,
+      ...(others.length === 0 && this.#origins.length > 0 && { origins: [...this.#origins] }),
     };
     if (file === undefined || isDeepStrictEqual(next, this.#saved)) return;
     await replaceFile(file, JSON.stringify(next));
