@@ -1,9 +1,10 @@
 import type { NodeAccess, RestartLink } from '@steppe/domain/internal';
 import { Http2RpcClient, type RpcClient, type RpcMethod } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import { isSteppeError } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
 import type { NodeProof } from '../rpc/node-request.js';
 import { NodeAnnounceRestart, NodeGetRestartLosses } from '../rpc/planned-restart-methods.js';
+import { proofOf, type ShutdownDrainDeps } from './shutdown-drain.js';
 
 /** Longer than the RPC hold timeout, for which a server waits for a leader. */
 const CALL_TIMEOUT_MS = 7_000;
@@ -60,3 +61,25 @@ export const RESTART_LINK: RestartLink = {
     }),
   findLosses: (node, sinceIndex) => callAsNode(node, NodeGetRestartLosses, { sinceIndex }),
 };
+
+/** For an agent that its service manager restarts. */
+export class RestartAnnouncer {
+  readonly #deps: Omit<ShutdownDrainDeps, 'clock'>;
+
+  constructor(deps: Omit<ShutdownDrainDeps, 'clock'>) {
+    this.#deps = deps;
+  }
+
+  /** Never rejects. */
+  async announce(): Promise<void> {
+    const { client, rpc, logger } = this.#deps;
+    // A copy would speak for the original.
+    if (client.heldBack?.() !== undefined) return;
+    try {
+      const { waitMs } = await callAny(NodeAnnounceRestart, proofOf(client), { servers: client.servers(), rpc });
+      logger.info('told the servers of the restart', { wait_ms: waitMs });
+    } catch (error) {
+      if (!isTooOld(error)) logger.warn('failed to tell the servers of the restart', { error: errorMessage(error) });
+    }
+  }
+}

@@ -19,6 +19,7 @@ import {
   RegistrationCheck,
 } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
+import { RestartAnnouncer } from '../client/restart-link.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
 import { UsageReporter } from '../client/usage-reporter.js';
@@ -50,6 +51,11 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
       random: context.get(Random),
     });
   });
+  provide(
+    bind(RestartAnnouncer),
+    { client: ClientRuntime, rpc: RpcClient, logger: namedLogger('client') },
+    (deps) => new RestartAnnouncer(deps),
+  );
   provide(
     bind<ShutdownDrain | undefined>(ShutdownDrain),
     { config: AgentConfig, client: ClientRuntime, rpc: RpcClient, clock: Clock, logger: namedLogger('client') },

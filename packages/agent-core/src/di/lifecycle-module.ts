@@ -4,6 +4,7 @@ import { ClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { LogHub } from '@steppe/log-stream/di';
 import { Lifecycle } from '@steppe/runtime';
+import { RestartAnnouncer } from '../client/restart-link.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { HttpApi } from '../api/http-api.js';
 import { AgentAddresses as AgentAddressesImpl } from '../identity/agent-addresses.js';
@@ -62,6 +63,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       uncaught: UncaughtFailures,
       membership: optional(LocalMember),
       shutdownDrain: optional(ShutdownDrain),
+      restartAnnouncer: optional(RestartAnnouncer),
       client: optional(ClientRuntime),
       tls: TlsMonitor,
       added: optional(AddedServices),

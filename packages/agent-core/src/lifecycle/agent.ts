@@ -31,6 +31,8 @@ export interface AgentDeps {
   readonly shutdownDrain?: Pick<ShutdownDrain, 'run' | 'timeoutMs'> | undefined;
   /** `undefined` without the client role. */
   readonly client?: Pick<ClientRuntime, 'stopTasks'> | undefined;
+  /** `undefined` without the client role. */
+  readonly restartAnnouncer?: { announce(): Promise<void> } | undefined;
   /** Asked before the start only, so that an agent with an expired certificate can still stop its tasks. */
   readonly tls?: { assertUsable(): void };
   /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
@@ -136,6 +138,11 @@ export class Agent {
    */
   drain(): Promise<boolean> {
     return (this.#drained ??= this.#deps.shutdownDrain?.run(this.#stopping) ?? Promise.resolve(true));
+  }
+
+  /** Asks the servers to wait for this node, because another agent follows at once. Call it before {@link stop}. Never rejects. */
+  async announceRestart(): Promise<void> {
+    await this.#deps.restartAnnouncer?.announce();
   }
 
   /**

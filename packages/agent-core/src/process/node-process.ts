@@ -5,7 +5,7 @@ import { availableParallelism, hostname } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import type { AgentProcess } from './run-agent.js';
-import { isSystemStopping, ServiceManager } from './service-manager.js';
+import { isSystemStopping, isUnitRestarting, ServiceManager } from './service-manager.js';
 
 /** Four directories up, both from the built package and from a bundled app. */
 const INSTALL_DIR = fileURLToPath(new URL('../../../../', import.meta.url));
@@ -51,6 +51,7 @@ export function nodeProcess(process: NodeJS.Process): AgentProcess {
     notify: (state) => serviceManager?.notify(state),
     extendStopTimeout: (ms) => serviceManager?.extendTimeout(ms),
     isShuttingDown: async () => isUnit && isSystemStopping(),
+    isRestarting: async () => isUnit && isUnitRestarting(),
     failureCode: process.env['STEPPE_DETAILED_EXIT_CODES'] === '1' ? 2 : 1,
   };
 }

@@ -20,6 +20,8 @@ export interface AgentProcess {
   readonly extendStopTimeout?: (ms: number) => void;
   /** Whether the machine is shutting down or rebooting; default: never. Must not reject. */
   readonly isShuttingDown?: () => Promise<boolean>;
+  /** Whether a service manager will start the agent again at once; default: never. Must not reject. */
+  readonly isRestarting?: () => Promise<boolean>;
   /** The exit code after a failed start or a fatal error; default 1, as after a stop without leaving. */
   readonly failureCode?: number;
 }
@@ -134,6 +136,7 @@ async function stop(
   }
   // After the drain, which may leave tasks behind, and during which the shutdown may have begun.
   if (config.client.enabled && (await process.isShuttingDown?.()) === true) await stopTasks(agent, config, process);
+  else if (config.client.enabled && (await process.isRestarting?.()) === true) await agent.announceRestart();
   if (!graceful) return agent.stop().then(() => 1);
   const isOnTime = await withDeadline({ clock: new SystemClock(), timeoutMs: LEAVE_TIMEOUT_MS }, (signal) =>
     agent.leave({ signal }),

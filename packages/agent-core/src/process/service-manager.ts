@@ -1,4 +1,5 @@
 import { captureProgram, SerialQueue, startProgram } from '@steppe/runtime/internal';
+import { readFile } from 'node:fs/promises';
 
 export type ServiceState = 'READY=1' | 'RELOADING=1' | 'STOPPING=1';
 
@@ -32,6 +33,28 @@ export const isSystemStopping = (): Promise<boolean> =>
     ({ stdout }) => stdout.toString().trim() === 'stopping',
     () => false,
   );
+
+/** Whether systemd stops the unit of this process in order to start it again; false if it does not answer. */
+export const isUnitRestarting = (): Promise<boolean> =>
+  Promise.all([
+    captureProgram('systemctl', ['list-jobs', '--no-legend', '--full'], {
+      env: process.env,
+      timeoutMs: QUERY_TIMEOUT_MS,
+    }),
+    readFile('/proc/self/cgroup', 'utf8'),
+  ]).then(
+    ([{ stdout }, cgroups]) => hasRestartJob(stdout.toString(), cgroups),
+    () => false,
+  );
+
+/** @param jobs - lines with the number, unit, type and state of a job */
+export function hasRestartJob(jobs: string, cgroups: string): boolean {
+  const own = new Set(cgroups.split(/[/\n]/));
+  return jobs.split('\n').some((line) => {
+    const [, unit = '', type] = line.trim().split(/\s+/);
+    return type === 'restart' && own.has(unit);
+  });
+}
 
 function send(message: readonly string[]): Promise<void> {
   return new Promise((resolve) => {
