@@ -68,6 +68,8 @@ export async function rpcSamples({
     'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
     'Node.GetDrain': proof,
     'Node.Rejoin': proof,
+    'Node.AnnounceRestart': proof,
+    'Node.GetRestartLosses': { ...proof, sinceIndex: 1 },
     'Node.ReportUsage': {
       ...proof,
       host: { cpuMhz: 1, memoryBytes: 1 },
