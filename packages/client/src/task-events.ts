@@ -1,5 +1,5 @@
 import type { TaskEvent } from '@steppe/domain';
-import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
+import { DISCONNECT_STOP_EVENT, PRIVATE_PORTS_EVENT } from '@steppe/domain/internal';
 import { msToNanoseconds } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { TaskExit } from './drivers/task-driver.js';
@@ -95,6 +95,10 @@ export const RUNNER_EVENTS = {
   rebooted: () => restartSignaled('The node has rebooted'),
   shuttingDown: () => restartSignaled('The node is shutting down'),
   networkReplaced: () => restartSignaled('The network of the group has been replaced'),
+  privatePorts: (problem: string | undefined) =>
+    problem === undefined
+      ? event(PRIVATE_PORTS_EVENT, "The private ports now admit only the region's machines")
+      : event(PRIVATE_PORTS_EVENT, `The private ports are open to everybody on this node: ${problem}`, { problem }),
   disconnected: () => event(DISCONNECT_STOP_EVENT, 'No contact with the servers for stop_on_client_after'),
   diskExceeded: (usedMb: number, sizeMb: number) =>
     event(

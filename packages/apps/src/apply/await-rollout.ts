@@ -12,6 +12,7 @@ import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
 import { rightsOf } from '../record/job-rights.js';
 import { changedValues, currentKeys } from '../record/stored-values.js';
+import { hasPrivatePort, judgePrivatePort } from '../status/private-port.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome, Rollout } from './outcome.js';
@@ -85,7 +86,8 @@ async function readFailure(
   if (webOf(job) === undefined) return { ...outcome, deployment };
   const instances = await listAddresses(client, job.ID);
   const serving = revert?.status === 'successful' && instances.length > 0 ? await readJob(client, job.ID) : undefined;
-  return { ...outcome, addresses: [...domainUrlsOf(serving), ...instances], deployment };
+  const addresses = [...domainUrlsOf(serving), ...instances];
+  return { ...outcome, addresses, ...(hasPrivatePort(serving ?? job) && { privateAddresses: instances }), deployment };
 }
 
 async function readSuccess(session: Session, { name, caller }: AppState, job: Job): Promise<Outcome> {
@@ -105,7 +107,10 @@ async function readSuccess(session: Session, { name, caller }: AppState, job: Jo
     };
   const domains = domainUrlsOf(job);
   if (domains.length > 0) await awaitReplaced(session, name);
-  return { ...deployed, addresses: [...domains, ...instances] };
+  const warnings = await judgePrivatePort(session.client, job);
+  warnings.forEach(messagesTo(session.report, 'warning'));
+  const isPrivate = hasPrivatePort(job) && warnings.length === 0;
+  return { ...deployed, addresses: [...domains, ...instances], ...(isPrivate && { privateAddresses: instances }) };
 }
 
 const webOf = (job: Job | undefined): TaskGroup | undefined => job?.TaskGroups?.find(({ Name }) => Name === 'web');

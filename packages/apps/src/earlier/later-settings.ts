@@ -7,6 +7,7 @@ import * as v from 'valibot';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Strings } from '../record/app-spec.js';
 import { CHECK_TIMEOUT_MS } from '../record/settings.js';
+import { hasPrivatePort } from '../status/private-port.js';
 
 type Cron = AppSpec['cron'];
 
@@ -32,7 +33,8 @@ function withTimeouts(cron: Cron, timeouts: Strings = {}): Cron {
   return tryDecodeValue(CRON_TASKS, Object.fromEntries(all)) ?? cron;
 }
 
-export function withLaterSettings(spec: AppSpec, { Meta, TaskGroups }: Job): AppSpec {
+export function withLaterSettings(spec: AppSpec, job: Job): AppSpec {
+  const { Meta, TaskGroups } = job;
   const web = TaskGroups?.find(({ Name }) => Name === 'web');
   const checkTimeoutMs = (web?.Services?.[0]?.Checks?.[0]?.Timeout ?? 0) / 1e6 || CHECK_TIMEOUT_MS;
   const timeouts = tryDecodeJson(v.record(v.string(), v.string()), Meta?.[APP_META.cronTimeouts] ?? '{}');
@@ -40,6 +42,7 @@ export function withLaterSettings(spec: AppSpec, { Meta, TaskGroups }: Job): App
     ...spec.settings,
     ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
     ...(restartsUnhealthy({ meta: web?.Meta ?? {} }) && { restartUnhealthy: true }),
+    ...(hasPrivatePort(job) && { privatePort: true }),
   };
   return { ...spec, settings, cron: withTimeouts(spec.cron, timeouts) };
 }

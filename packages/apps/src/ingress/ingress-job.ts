@@ -1,5 +1,5 @@
 import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
-import { INGRESS_META } from '@steppe/domain/internal';
+import { INGRESS_META, PRIVATE_PORTS_META } from '@steppe/domain/internal';
 import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
@@ -86,12 +86,14 @@ function proxyGroup(
 ): TaskGroupInput {
   const { controller } = settings;
   const ports = Object.entries({ http: 80, https: 443, ...(controller && { private: PRIVATE_PORT }) });
+  // The key would restart an ingress of 0.5.0 over a mere change of permissions.
+  const isPrivate = controller !== undefined && !hasIssuerTask(settings);
   const times = { Interval: seconds(2), Timeout: seconds(5) };
   const check = controller
     ? { Type: 'http', PortLabel: 'private', Path: '/', TaskName: PROXY_TASK, ...times, Header: { Host: [READY_HOST] } }
     : { Type: 'tcp', ...times };
   return {
-    Meta: { [INGRESS_META]: '' },
+    Meta: { [INGRESS_META]: '', ...(isPrivate && { [PRIVATE_PORTS_META]: 'private' }) },
     Update: {
       MinHealthyTime: seconds(3),
       HealthyDeadline: seconds(180),

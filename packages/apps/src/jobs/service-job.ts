@@ -1,7 +1,7 @@
 import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
 import { APP_META, variablePath } from '@steppe/domain/apps/internal';
-import { withImplicitConstraints } from '@steppe/domain/internal';
+import { PRIVATE_PORTS_META, withImplicitConstraints } from '@steppe/domain/internal';
 import { rulesMark } from '../earlier/build-rules.js';
 import { splitTimeouts } from '../earlier/later-settings.js';
 import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
@@ -85,7 +85,7 @@ function metaOf({ runtime, processes, entry, nodeSetting, target, framework, rul
 }
 
 function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): TaskGroupInput {
-  const { checkPath, checkTimeoutMs, hasCanary, port, restartUnhealthy, sticky } = settings;
+  const { checkPath, checkTimeoutMs, hasCanary, port, privatePort, restartUnhealthy, sticky } = settings;
   const tags = [...settings.tags, ...routeTags({ namespace: scope['namespace'] ?? 'default', name, domains, sticky })];
   const [domain] = checkPath === '' ? [] : domains;
   const check = {
@@ -101,6 +101,7 @@ function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): Ta
   const meta = {
     ...(hasCanary && checkPath !== '' && { [APP_META.check]: `${domain ?? ''}${checkPath}${limit}` }),
     ...(restartUnhealthy === true && { [APP_META.restartUnhealthy]: 'true' }),
+    ...(privatePort === true && { [PRIVATE_PORTS_META]: 'http' }),
   };
   return {
     Meta: Object.keys(meta).length === 0 ? null : meta,

@@ -71,6 +71,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
     run = '',
     sticky = false,
     restartUnhealthy = false,
+    privatePort = false,
     checkTimeoutMs = CHECK_TIMEOUT_MS,
     ...others
   } = spec.settings;
@@ -87,7 +88,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
       [`memory of ${name}`, `${memory} MiB`] as const,
     ]),
     ['version of Node.js', spec.runtime.node ?? 'that of the nodes'],
-    ...Object.entries({ ...others, ...times, canary, run, sticky, restartUnhealthy, isolation }).map(
+    ...Object.entries({ ...others, ...times, canary, run, sticky, restartUnhealthy, privatePort, isolation }).map(
       ([name, value]) => [`setting ${name}`, JSON.stringify(value)] as const,
     ),
   ]);

@@ -7,9 +7,11 @@ import { findRules, requireHistory, type AppRules } from '../earlier/app-rules.j
 import { judgeOwnData } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
+import { readIngress } from '../ingress/ingress-status.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
+import { processNamed } from '../record/app-spec.js';
 import { changedError, type AppState } from '../record/app-state.js';
 import { settingsOf } from '../record/settings.js';
 import { changedValues, checkValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
@@ -119,9 +121,15 @@ async function assemble(
   const packaged = packageApp(installation, commands, { entry, rules, terms: entryTerms, replaced, hasNodeOptions });
   requireHistory(rules, app, request, packaged.release.localData);
   const run = chosen.run ?? chooseRun(rules, targets, packaged, entry === undefined ? commands.start : undefined);
+  const privatePort = commands.hasWeb ? await choosePrivatePort(context, domains) : undefined;
   // A job file of the user's may be that of an app which has long been running.
   const settings = settingsOf(
-    { ...(isStaged && !kept.spec && { restartUnhealthy: false }), ...chosen, run },
+    {
+      ...(isStaged && !kept.spec && { restartUnhealthy: false }),
+      ...chosen,
+      run,
+      ...(privatePort !== undefined && { privatePort }),
+    },
     kept.spec,
   );
   if (settings.isolation === 'process' && chosen.isolation === undefined)
@@ -223,6 +231,22 @@ function judgeOutsideLinks(
     warn(`the site publishes files outside of its directory through these links: ${links}`);
   else warn(`the site follows no link out of its directory. Copy the files of these into it: ${links}`);
   return subject.rules.followsLinks;
+}
+
+/** The setting `privatePort` of a new app. The ingress also serves apps without a domain, at their private addresses. */
+async function choosePrivatePort(context: Context, domains: readonly string[]): Promise<boolean | undefined> {
+  const { client, app, request, terms, warn } = context;
+  const { privatePort, port = 0 } = request.settings;
+  if (privatePort !== undefined || request.isStaged === true) return privatePort;
+  if (app.spec !== undefined && processNamed(app.spec, 'web') !== undefined) {
+    if (domains.length > 0 && app.spec.domains.length === 0 && app.spec.settings.privatePort !== true)
+      warn(`the instances can still be reached past the ingress; ${terms.setting('privatePort', true)} changes that`);
+    return undefined;
+  }
+  // A static port without a domain is there to be called directly.
+  if (domains.length > 0 || port !== 0) return domains.length > 0;
+  const { HasController, Namespaces } = await readIngress(client, { namespace: app.namespace });
+  return HasController && Namespaces?.includes(app.namespace) === true;
 }
 
 /** The setting `run` of a new app. */

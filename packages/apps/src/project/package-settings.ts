@@ -84,6 +84,7 @@ const OF_TARGET = {
   ),
   ...RESOURCES,
   port: setting(integer(0, 65_535), 'A static port; 0 gives each instance a free one.'),
+  privatePort: setting(FLAG, "Whether only the region's machines, such as that of the ingress, reach the instances."),
   tags: setting(v.array(TEXT, 'must be a list of strings'), 'The tags of the service.'),
   checkPath: setting(matching(/^(?:\/|$)/, 'must start with /'), 'The path of an HTTP health check.'),
   checkTimeout: setting(DURATION, 'The time in which the health check should answer.'),

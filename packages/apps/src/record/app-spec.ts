@@ -58,6 +58,7 @@ const SETTINGS = v.object({
   /** Missing for the default. */
   checkTimeoutMs: v.optional(v.number()),
   restartUnhealthy: v.optional(v.boolean()),
+  privatePort: v.optional(v.boolean()),
   /** Missing lets the node decide. Nodes of 0.3.0 refuse the setting. */
   run: v.optional(v.string()),
 });

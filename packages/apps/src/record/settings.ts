@@ -63,6 +63,7 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
     hasCanary: chosen.canary ?? (web === undefined || port !== old?.port ? port === 0 : old.hasCanary),
     workersWait: chosen.workersWait ?? old?.workersWait ?? true,
     ...((chosen.sticky ?? old?.sticky) === true && { sticky: true }),
+    ...((chosen.privatePort ?? old?.privatePort) === true && { privatePort: true }),
     ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
     ...((chosen.restartUnhealthy ?? (old === undefined || old.restartUnhealthy)) === true && {
       restartUnhealthy: true,

@@ -6,9 +6,15 @@ import { PRIVATE_PORT, privateHost } from '../ingress/layout.js';
 import type { AppState } from '../record/app-state.js';
 import { readAppStatus, type AppStatus } from './app-status.js';
 import { judgeDomains, withDomains } from './domain-health.js';
+import { hasPrivatePort, judgePrivatePort } from './private-port.js';
 
 /** As `app status -json` prints it. */
-export type ShownStatus = AppStatus & { readonly PrivateAddress: string; readonly NodeVersion: string };
+export type ShownStatus = AppStatus & {
+  readonly PrivateAddress: string;
+  readonly NodeVersion: string;
+  /** Whether only the region's machines reach its `Addresses`. */
+  readonly HasPrivatePort: boolean;
+};
 
 interface AppReport {
   readonly status: ShownStatus;
@@ -20,14 +26,16 @@ export async function readAppReport(client: ApiClient, app: AppState): Promise<A
   const { name, namespace, job } = app;
   const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client, { namespace })]);
   const findings = await judgeDomains(ingress, { name, namespace, domains: own.Domains });
+  const exposures = await judgePrivatePort(client, job);
   const isServed = ingress.Namespaces?.includes(namespace) === true;
   const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
   return {
     status: {
       ...withDomains(own, findings),
       NodeVersion: app.spec?.runtime.node ?? '',
+      HasPrivatePort: hasPrivatePort(job) && exposures.length === 0,
       PrivateAddress: isReachable ? `http://${privateHost(namespace, name)}:${PRIVATE_PORT}` : '',
     },
-    warnings: [...(job === undefined ? [] : judgeHelper(job)), ...findings.map(({ text }) => text)],
+    warnings: [...(job === undefined ? [] : judgeHelper(job)), ...findings.map(({ text }) => text), ...exposures],
   };
 }

@@ -58,6 +58,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
   const other =
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
   const isStepOutdated = ReleaseStep?.Status === 'failed' && ReleaseStep.Time < (newest?.Time ?? 0);
+  const [open, closed] = status.HasPrivatePort ? [[], status.Addresses] : [status.Addresses, []];
   const facts = [
     ['Name', status.Name],
     ['Namespace', status.Namespace],
@@ -65,7 +66,8 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     ['Release', `${Serving ?? 'none'} serves${other}`],
     ...ofJob,
     ['Node.js', status.NodeVersion],
-    ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...status.Addresses].join(', ')],
+    ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...open].join(', ')],
+    ['Instances', closed.length === 0 ? '' : `${closed.join(', ')} (only from the region's machines)`],
     ['Private Address', status.PrivateAddress],
     ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
   ] as const;

@@ -102,8 +102,8 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
 }
 
 async function printOutcome(client: ApiClient, name: string, outcome: Outcome, io: CliIo): Promise<number> {
-  const { status, message, addresses, deployment, allocation } = outcome;
-  const places = addresses === undefined ? '' : addressesText(name, addresses);
+  const { status, message, addresses, privateAddresses = [], deployment, allocation } = outcome;
+  const places = addresses === undefined ? '' : addressesText(name, addresses, privateAddresses);
   if (status === 'stored') io.writeOut(`${message}\n`);
   else if (status === 'deployed') io.writeOut(`\n${message}${places === '' ? '\n' : ` ${places}`}`);
   else {
@@ -115,7 +115,14 @@ async function printOutcome(client: ApiClient, name: string, outcome: Outcome, i
   return 0;
 }
 
-const addressesText = (name: string, urls: readonly string[]): string =>
-  urls.length === 0
-    ? `${name} has no healthy instance.\n`
-    : `${name} is running at:\n${urls.map((url) => `  ${oneLine(url)}\n`).join('')}`;
+function addressesText(name: string, urls: readonly string[], closed: readonly string[]): string {
+  if (urls.length === 0) return `${name} has no healthy instance.\n`;
+  const lines = urls.map(
+    (url) => `  ${oneLine(url)}${closed.includes(url) ? " (only from the region's machines)" : ''}\n`,
+  );
+  const advice =
+    closed.length === urls.length
+      ? 'To reach it from elsewhere, give it a domain, or deploy with -private-port=false.\n'
+      : '';
+  return `${name} is running at:\n${lines.join('')}${advice}`;
+}

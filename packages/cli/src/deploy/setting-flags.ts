@@ -7,6 +7,10 @@ export const SETTING_FLAGS = {
   cpu: { kind: 'int', usage: 'CPU of an instance in MHz; initially 100' },
   memory: { kind: 'int', usage: 'memory of an instance in MiB; initially 256' },
   port: { kind: 'int', usage: 'static port; initially 0, which gives each instance a free one' },
+  'private-port': {
+    kind: 'bool',
+    usage: "admit only the region's machines to the instances; true for a new app that the ingress serves",
+  },
   tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
   'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },
   'check-timeout': { kind: 'string', usage: 'time in which the health check should answer; initially 2s' },
@@ -38,6 +42,7 @@ export const SETTING_FLAGS = {
 
 const KEYS: Readonly<Record<string, keyof PackageSettings>> = {
   tag: 'tags',
+  'private-port': 'privatePort',
   'check-path': 'checkPath',
   'check-timeout': 'checkTimeout',
   'restart-unhealthy': 'restartUnhealthy',

@@ -41,6 +41,7 @@ const ATTRIBUTES = {
   'os.signals': 'SIGTERM',
   'nomad.version': '2.0.6',
   'nomad.service_discovery': 'true',
+  'nomad.private_ports': 'true',
   'plugins.host_volume.mkdir.version': '1.0.0',
   'plugins.secrets.nomad.version': '1.0.0',
   'driver.node': '1',

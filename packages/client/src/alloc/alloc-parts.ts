@@ -9,6 +9,8 @@ import { IdentityHook, type SignIdentities } from '../hooks/identity-hook.js';
 import { NetworkHook } from './network-hook.js';
 import { validationHook, type ValidationHookDeps } from '../hooks/validation-hook.js';
 import type { TextReader } from '../host/text-reader.js';
+import { privatePortsHook } from '../networks/private/private-ports-hook.js';
+import type { PrivatePorts } from '../networks/private/private-ports.js';
 import { RollingRestart, type RollingRestartDeps } from '../restarts/rolling-restart.js';
 import { Redaction } from '../task/redaction.js';
 import type { RecoveryFallbacks } from '../task/task-recovery.js';
@@ -26,6 +28,8 @@ export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
   readonly hooks?: readonly AllocationHook[];
   readonly directories: AllocDirs;
   readonly networks: NodeNetworks;
+  /** Without it, private ports are like any others. */
+  readonly privatePorts?: PrivatePorts | undefined;
   /** Reads files of the node. */
   readonly read: TextReader;
   /** The node's registration. */
@@ -157,6 +161,10 @@ export class AllocParts {
       { name: 'validate', attach: (allocation) => validationHook(allocation, deps) },
       { name: 'identity', attach: () => this.identity },
       { name: 'alloc_dir', attach: (allocation) => new DirectoriesHook(allocation, deps) },
+      {
+        name: 'private_ports',
+        attach: (allocation) => deps.privatePorts && privatePortsHook(allocation, deps.privatePorts),
+      },
       { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },
       {
         name: 'rolling_restart',

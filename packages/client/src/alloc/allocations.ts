@@ -140,7 +140,9 @@ export class Allocations implements WatchedAllocations {
   /** Restores the allocations that existed before the agent restarted. */
   async restore(): Promise<void> {
     await this.#deps.ingressPorts?.load();
+    await this.#deps.privatePorts?.load();
     await this.#reconciler.restore();
+    this.#deps.privatePorts?.prune();
     this.#deps.ingressPorts?.follow();
     this.#isRestored = true;
     this.#disconnect.reconcile();
@@ -314,6 +316,7 @@ export class Allocations implements WatchedAllocations {
     const all = [...runners, ...this.#reconciler.superseded];
     await Promise.all(all.map((runner) => runner.detach()));
     await this.#deps.ingressPorts?.stop({ release: killTasks });
+    await this.#deps.privatePorts?.stop();
     await Promise.all([sweeping, ...writers.map((writer) => writer.save())]);
     await Promise.all(writers.map((writer) => writer.close()));
     await this.#waitUntilReleased(all);
@@ -348,6 +351,7 @@ export class Allocations implements WatchedAllocations {
     this.#deferredStops?.changed(runner);
     if (runner.isTerminal) this.handovers.ended(runner);
     if (runsIngress(runner)) this.#deps.ingressPorts?.update();
+    this.#deps.privatePorts?.changed(runner.assigned);
     if (!this.#unreported.has(runner)) queueMicrotask(() => this.#report(runner));
     this.#unreported.add(runner);
     return this.#table.save(runner.id);

@@ -195,7 +195,7 @@ export class TaskStarts {
   }
 }
 
-export const groupOf = ({ allocation, job }: AssignedAllocation): TaskGroup | undefined =>
+export const groupOf = ({ allocation, job }: Pick<AssignedAllocation, 'allocation' | 'job'>): TaskGroup | undefined =>
   job.taskGroups.find(({ name }) => name === allocation.taskGroup);
 
 /** @throws an `Error` if the job no longer has the task */

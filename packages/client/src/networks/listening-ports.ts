@@ -23,19 +23,24 @@ export async function findPortInUse(
   run: RunProgram,
 ): Promise<AllocatedPort | undefined> {
   if (ports.length === 0) return undefined;
-  const tables = await Promise.all(
-    ['tcp', 'tcp6', 'udp', 'udp6'].map(async (name) =>
-      // A kernel without IPv6 has only two of the tables.
-      openSockets(await run('cat', [`/proc/net/${name}`]).catch(() => ''), OPEN_STATES[name.slice(0, 3)] ?? ''),
-    ),
-  );
-  const sockets = tables.flat();
+  const sockets = await readOpenSockets(run);
   return ports.find(({ value, hostIp }) => {
     const wanted = hostIp === '' ? '' : hexOf(hostIp);
     return sockets.some(
       ({ port, address }) => port === value && (wanted === '' || EVERYWHERE.test(address) || address === wanted),
     );
   });
+}
+
+/** The TCP and UDP sockets of the node that accept connections or packets from anywhere. */
+export async function readOpenSockets(run: RunProgram): Promise<readonly Socket[]> {
+  const tables = await Promise.all(
+    ['tcp', 'tcp6', 'udp', 'udp6'].map(async (name) =>
+      // A kernel without IPv6 has only two of the tables.
+      openSockets(await run('cat', [`/proc/net/${name}`]).catch(() => ''), OPEN_STATES[name.slice(0, 3)] ?? ''),
+    ),
+  );
+  return tables.flat();
 }
 
 /** Parses the rows of a table in `/proc/net` that have this state. */

@@ -54,7 +54,7 @@ export function exclusiveAddresses(
 }
 
 /** The kernel prints 32-bit words in host byte order, which is assumed to be little-endian. */
-function decodeAddress(hex: string): string {
+export function decodeAddress(hex: string): string {
   const bytes = Buffer.from(hex.replace(/^0{16}FFFF0000/, ''), 'hex').swap32();
   if (bytes.length === 4) return bytes.join('.');
   const groups = bytes.toString('hex').match(/.{4}/g) ?? [];

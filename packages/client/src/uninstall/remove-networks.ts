@@ -3,6 +3,8 @@ import { runProgram } from '../host/run-program.js';
 import { bridgesOf, type BridgeOptions } from '../networks/bridge-options.js';
 import { readLinks } from '../networks/links.js';
 import { NamespaceNetworks, natTableOf } from '../networks/namespace-networks.js';
+import { deletion } from '../networks/private/filter-table.js';
+import { privateTableOf } from '../networks/private/private-record.js';
 
 /** A program that is not installed has created nothing. */
 const query = (program: string, ...args: readonly string[]): Promise<string> =>
@@ -11,6 +13,8 @@ const query = (program: string, ...args: readonly string[]): Promise<string> =>
 /** Removes a node's namespaces, and its bridge and firewall rules unless others use them. @returns what was kept */
 export async function removeNetworks(nodeId: string, options: BridgeOptions): Promise<readonly string[]> {
   await new NamespaceNetworks({ run: runProgram, logger: silentLogger }).removeOthers(nodeId, new Set());
+  if ((await query('nft', 'list', 'tables', 'inet')).includes(privateTableOf(nodeId)))
+    await runProgram('nft', ['-f', '-'], deletion(privateTableOf(nodeId)).join('\n'));
   const links = await readLinks(runProgram).catch(() => []);
   const { ofAgent, ofEngine } = bridgesOf(options);
   const kept: string[] = [];

@@ -223,6 +223,7 @@ export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from 
 export type { AddressChanges } from '../node/machine-addresses.js';
 export {
   PRIVATE_PORTS_ATTRIBUTE,
+  PRIVATE_PORTS_EVENT,
   PRIVATE_PORTS_META,
   privateLabels,
   privatePortsProblem,

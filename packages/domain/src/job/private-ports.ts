@@ -2,6 +2,8 @@
 export const PRIVATE_PORTS_META = 'steppe_private_ports';
 /** `true` on a node that enforces private ports. Otherwise the reason, or missing on nodes of earlier releases. */
 export const PRIVATE_PORTS_ATTRIBUTE = 'nomad.private_ports';
+/** The type of the task event that says whether they are enforced. If not, it has the detail `problem`. */
+export const PRIVATE_PORTS_EVENT = 'Private Ports';
 
 type Strings = Readonly<Record<string, string>>;
 
@@ -13,6 +15,7 @@ export function privateLabels(jobMeta: Strings | null | undefined, groupMeta?: S
 
 /** Why the private ports on a node with these attributes are open to everybody; `undefined` if they are not. */
 export function privatePortsProblem(attributes: Strings | null | undefined): string | undefined {
-  const value = attributes?.[PRIVATE_PORTS_ATTRIBUTE] ?? 'its agent is of an earlier release';
+  const value =
+    attributes?.[PRIVATE_PORTS_ATTRIBUTE] ?? 'its agent is older than 0.6.0, or lacks the fingerprinter private_ports';
   return value === 'true' ? undefined : value;
 }

@@ -1,6 +1,7 @@
 import type { NodeRegistration } from '@steppe/domain';
 import { collectByKey, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import type { NodeNetworks } from '../../alloc/alloc-network.js';
+import type { AllocRunner } from '../../alloc/alloc-runner.js';
 import { Allocations, type AllocationsDeps } from '../../alloc/allocations.js';
 import { currentBoot } from '../../alloc/boot.js';
 import { FileAllocStore, noAllocStore } from '../../alloc/file-alloc-store.js';
@@ -20,9 +21,14 @@ import { bridgesOf } from '../../networks/bridge-options.js';
 import { CNI_RECORDS } from '../../networks/cni/cni-port.js';
 import { lazyCniNetworks } from '../../networks/cni/lazy-cni-networks.js';
 import { EngineForwarding } from '../../networks/engine-forwarding.js';
+import { readOpenSockets } from '../../networks/listening-ports.js';
 import { NetworkWatch } from '../../networks/network-watch.js';
+import { PortFilter } from '../../networks/private/port-filter.js';
+import { PrivatePorts } from '../../networks/private/private-ports.js';
+import { PRIVATE_RECORD, privateTableOf } from '../../networks/private/private-record.js';
 import { ResolverWatch } from '../../networks/resolver-watch.js';
 import type { ClientRuntimeOptions } from '../../options.js';
+import { decodeAddress } from '../../ports/tcp-listeners.js';
 import type { RegionGuard } from '../../region/region-guard.js';
 import type { AllocLink } from '../../servers/alloc-link.js';
 import { diskServers } from '../../servers/disk-link.js';
@@ -98,6 +104,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
       restartSlots: restartSlots(parts),
       csi: parts.csi,
       ingressPorts,
+      privatePorts: createPrivatePorts(parts, () => allocations.runners()),
       drivers: new Map(
         parts.drivers.map((each) => [each.name, parts.enabledDrivers.get(each.name) ?? deniedDriver(each)]),
       ),
@@ -125,6 +132,31 @@ export function createAllocations(parts: AllocationParts): Allocations {
     },
   );
   return allocations;
+}
+
+function createPrivatePorts(parts: AllocationParts, runners: () => readonly AllocRunner[]): PrivatePorts | undefined {
+  const { allocLink, identity, servers, region, storage, clock } = parts;
+  const read = allocLink?.addresses;
+  if (read === undefined) return undefined;
+  const logger = parts.logger.named('network');
+  const privatePorts = new PrivatePorts({
+    filter: new PortFilter({ table: privateTableOf(identity.id), refusal: 'drop' }, { clock, logger }),
+    file: storage.statePath(PRIVATE_RECORD),
+    live: () => runners().flatMap(({ isTerminal, assigned }) => (isTerminal ? [] : assigned)),
+    readSockets: async () =>
+      (await readOpenSockets(runProgram)).map(({ address, port }) => ({ host: decodeAddress(address), port })),
+    servers: () => servers.all(),
+    read: async (server, version, signal) => {
+      const changes = await read(server, identity, version, { signal });
+      // Servers that have lost the state of the region do not know all of its machines.
+      if (region.mismatch !== undefined) throw new Error(region.mismatch);
+      return changes;
+    },
+    clock,
+    logger,
+  });
+  servers.onDidSwitch(() => privatePorts.switchServer());
+  return privatePorts;
 }
 
 function restartSlots(parts: AllocationParts): AllocationsDeps['restartSlots'] {

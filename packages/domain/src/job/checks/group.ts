@@ -10,6 +10,7 @@ import {
 } from './group-policies.js';
 import { groupServiceProblems } from './group-services.js';
 import { networkProblems } from './networks.js';
+import { privatePortProblems } from './private-ports.js';
 import { partProblems, repeatedNames } from './problem-text.js';
 import { rescheduleProblems } from './reschedule.js';
 import { MIN_DISK_MB } from './resources.js';
@@ -34,6 +35,7 @@ export function groupProblems(group: TaskGroup, job: Job): readonly string[] {
     ...nameProblems(group),
     ...volumeProblems(group, job.type),
     ...networkProblems(group.networks),
+    ...privatePortProblems(group, job),
     ...groupServiceProblems(group),
     ...(scaling === undefined ? [] : scalingProblems(scaling, count)),
     ...tasks.flatMap((task) => partProblems(`Task ${task.name} validation failed: `, taskProblems(task, context))),

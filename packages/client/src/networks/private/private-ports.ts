@@ -1,0 +1,212 @@
+import { allPortsOf, type AllocatedPort, type AssignedAllocation } from '@steppe/domain';
+import { isIngress, privateLabels } from '@steppe/domain/internal';
+import { Deferred, type Clock, type Logger } from '@steppe/runtime';
+import { abortable, replaceFile, SerialQueue } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { groupOf } from '../../alloc/task-starts.js';
+import type { Listener } from '../../ports/tcp-listeners.js';
+import { AddressWatch, type AddressWatchDeps } from './address-watch.js';
+import { claimPorts, closedPorts, type PublicPort } from './port-claims.js';
+import type { PortFilter } from './port-filter.js';
+import { readPrivateRecord, type Claim, type PrivateRecord } from './private-record.js';
+
+type Assigned = Pick<AssignedAllocation, 'allocation' | 'job'>;
+
+interface PrivatePortsDeps extends Pick<AddressWatchDeps, 'read' | 'servers'> {
+  readonly filter: Pick<PortFilter, 'apply' | 'remove' | 'stop' | 'sshPorts'>;
+  /** `undefined` if no later agent takes over the tasks. */
+  readonly file: string | undefined;
+  /** The allocations that have not ended. */
+  readonly live: () => readonly Assigned[];
+  readonly readSockets: () => Promise<readonly Pick<Listener, 'host' | 'port'>[]>;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+const portsOf = ({ allocation: { allocatedResources } }: Assigned): readonly AllocatedPort[] =>
+  allocatedResources === undefined ? [] : allPortsOf(allocatedResources);
+
+export function privatePortsOf(assigned: Assigned): readonly AllocatedPort[] {
+  const labels = privateLabels(assigned.job.meta, groupOf(assigned)?.meta);
+  return labels.length === 0 ? [] : portsOf(assigned).filter(({ label }) => labels.includes(label));
+}
+
+const isOfIngress = ({ allocation }: Assigned): boolean => isIngress(allocation.namespace, allocation.jobId);
+
+/**
+ * Admits only the region's machines to the private ports of this node's allocations. Without any, the node has no table
+ * and follows no addresses. Without addresses, the ports stay open, because the ingress must reach them.
+ */
+export class PrivatePorts {
+  readonly #deps: PrivatePortsDeps;
+  readonly #watch: AddressWatch;
+  readonly #queue = new SerialQueue();
+  readonly #listeners = new Set<() => void>();
+  #claims = new Map<string, Claim>();
+  #addresses: readonly string[] | undefined;
+  /** Resolves when a server has answered, or the addresses have been loaded; `undefined` while none are followed. */
+  #answered: Deferred<void> | undefined;
+  #stored = '';
+  /** What the table has; empty if there is none, and `undefined` if that is unknown. */
+  #applied: string | undefined;
+  #isStopped = false;
+
+  constructor(deps: PrivatePortsDeps) {
+    this.#deps = deps;
+    this.#watch = new AddressWatch({ ...deps, onChange: (addresses) => this.#admit(addresses) });
+  }
+
+  /** Whether private ports admit everybody, because no server has sent the addresses. */
+  get lacksAddresses(): boolean {
+    return this.#addresses === undefined;
+  }
+
+  /** @param listener - called after new addresses have been applied, or none */
+  onDidAdmit(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Called before the allocations are restored. */
+  async load(): Promise<void> {
+    const { file } = this.#deps;
+    if (file === undefined) return;
+    const { claims, addresses } = await readPrivateRecord(file);
+    this.#claims = new Map(Object.entries(claims));
+    this.#addresses = addresses;
+    if (this.#claims.size > 0) this.#follow().resolve();
+  }
+
+  /** Called when they have been restored. Forgets those that have ended meanwhile. */
+  prune(): void {
+    const live = new Set(this.#deps.live().map(({ allocation }) => allocation.id));
+    for (const id of this.#claims.keys()) if (!live.has(id)) void this.release(id);
+    if (this.#claims.size > 0) void this.#trySync();
+  }
+
+  /**
+   * Resolves when the rules are in force. Rejects if a port belongs to somebody else, or nft fails.
+   * @param options - `isRestored`: its tasks may be running, and must not wait for servers
+   */
+  async claim(
+    assigned: Assigned,
+    options: { readonly isRestored: boolean; readonly signal: AbortSignal },
+  ): Promise<void> {
+    const { isRestored, signal } = options;
+    const { id } = assigned.allocation;
+    if (!this.#claims.has(id)) this.#claims.set(id, await this.#newClaim(assigned, isRestored));
+    const answered = this.#follow();
+    if (!isRestored) await abortable(answered.promise, signal).catch(() => undefined);
+    await this.#sync();
+  }
+
+  /** Never rejects. */
+  async release(allocId: string): Promise<void> {
+    if (!this.#claims.delete(allocId)) return;
+    if (this.#claims.size === 0) {
+      void this.#watch.stop();
+      this.#answered = this.#addresses = undefined;
+    }
+    await this.#trySync();
+  }
+
+  /** Called for each change of an allocation, which may have the number of a private port on another address. */
+  changed(assigned: Assigned): void {
+    const isShared = ({ value }: AllocatedPort): boolean =>
+      [...this.#claims].some(([id, { ports }]) => id !== assigned.allocation.id && ports.includes(value));
+    if (this.#claims.size > 0 && portsOf(assigned).some(isShared)) void this.#trySync();
+  }
+
+  /** Called when the node has switched to another server. */
+  switchServer(): void {
+    this.#watch.restart();
+  }
+
+  /** Leaves the rules in force for the tasks that keep running. */
+  async stop(): Promise<void> {
+    await this.#queue.waitUntilDrained();
+    this.#isStopped = true;
+    await this.#watch.stop();
+    await this.#queue.run(() => this.#deps.filter.stop());
+  }
+
+  async #newClaim(assigned: Assigned, isRestored: boolean): Promise<Claim> {
+    const { filter, readSockets } = this.#deps;
+    const ports = privatePortsOf(assigned);
+    // The sockets may be its own. The ingress stops the tasks that have taken its ports.
+    if (isRestored || isOfIngress(assigned)) return { ports: ports.map(({ value }) => value), except: [] };
+    const [all, sshPorts] = await Promise.all([readSockets(), filter.sshPorts()]);
+    // What is private already can be shared, as with `ignore_collision`.
+    const sockets = all.filter(
+      ({ host, port }) =>
+        ![...this.#claims.values()].some(
+          (claim) => claim.ports.includes(port) && !claim.except.some(({ address }) => address === host),
+        ),
+    );
+    return claimPorts(ports, { sockets, sshPorts, publicPorts: this.#publicPorts() });
+  }
+
+  #publicPorts(): readonly PublicPort[] {
+    return this.#deps.live().flatMap((assigned) => {
+      const labels = new Set(privatePortsOf(assigned).map(({ label }) => label));
+      const ports = portsOf(assigned).filter(({ label }) => !labels.has(label));
+      return ports.map((port) => ({ ...port, isOfIngress: isOfIngress(assigned) }));
+    });
+  }
+
+  #follow(): Deferred<void> {
+    if (this.#answered === undefined && !this.#isStopped) this.#watch.start();
+    return (this.#answered ??= new Deferred<void>());
+  }
+
+  async #admit(addresses: ReadonlySet<string> | undefined): Promise<void> {
+    const answered = this.#answered;
+    this.#addresses = addresses && [...addresses];
+    await this.#trySync();
+    answered?.resolve();
+    for (const listener of this.#listeners) listener();
+  }
+
+  /** The filter repeats what has failed. */
+  #trySync(): Promise<void> {
+    return this.#sync().catch((error: unknown) =>
+      this.#deps.logger.warn('failed to update the rules for private ports', { error: errorMessage(error) }),
+    );
+  }
+
+  /** Makes the file and the kernel agree with the claims. The file has every claim that the table may have. */
+  #sync(): Promise<void> {
+    return this.#queue.run(async () => {
+      if (this.#isStopped) return;
+      const hasClaims = this.#claims.size > 0;
+      if (hasClaims) await this.#store();
+      await this.#apply();
+      if (!hasClaims) await this.#store();
+    });
+  }
+
+  async #apply(): Promise<void> {
+    const { filter, live } = this.#deps;
+    const admitted = this.#addresses;
+    const ports = closedPorts([...this.#claims.values()], live().flatMap(privatePortsOf), this.#publicPorts());
+    const wanted = admitted === undefined || this.#claims.size === 0 ? undefined : { ...ports, admitted };
+    const text = wanted === undefined ? '' : JSON.stringify(wanted);
+    if (text === this.#applied) return;
+    this.#applied = undefined;
+    await (wanted === undefined ? filter.remove() : filter.apply(wanted));
+    this.#applied = text;
+  }
+
+  async #store(): Promise<void> {
+    const { file, logger } = this.#deps;
+    const addresses = this.#addresses && [...this.#addresses];
+    const text = JSON.stringify({ claims: Object.fromEntries(this.#claims), addresses } satisfies PrivateRecord);
+    if (file === undefined || text === this.#stored) return;
+    try {
+      await replaceFile(file, text, { mode: 0o600 });
+      this.#stored = text;
+    } catch (error) {
+      logger.warn('failed to record the private ports', { error: errorMessage(error) });
+    }
+  }
+}
