@@ -125,6 +125,6 @@ export class ServerSource implements CertificateSource {
 }
 
 /** A client knows only the RPC ports of its servers, so it guesses their HTTP ports. */
-const likelyPorts = ({ http }: AgentConfig['ports']): readonly number[] => [
+export const likelyPorts = ({ http }: AgentConfig['ports']): readonly number[] => [
   ...new Set([http || DEFAULT_HTTP_PORT, DEFAULT_HTTP_PORT]),
 ];

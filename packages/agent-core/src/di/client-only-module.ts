@@ -1,13 +1,15 @@
 import { ClientTokenResolver } from '@steppe/acl';
 import { DefaultTokenResolver } from '@steppe/acl/di';
 import { ClientRuntime } from '@steppe/client/di';
-import { Clock, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { AgentConfig } from '@steppe/config/di';
 import { RpcClient } from '@steppe/rpc/di';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { ContainerModule } from 'inversify';
 import { RpcAclRemote } from '@steppe/region-client';
 import { ClientTargets } from '../client/client-targets.js';
+import { clientClosedPorts } from '../closed-ports/client-closed-ports.js';
+import { ClosedPorts } from '../closed-ports/closed-ports.js';
 import { TargetResolver } from './tokens.js';
 
 /** Services of an agent without the server role, which asks servers about the cluster. */
@@ -20,6 +22,11 @@ export const clientOnlyModule = new ContainerModule(({ bind, rebind }) => {
         nodeId: () => client.nodeId,
         hasAllocation: (id) => client.allocations().some(({ allocation }) => allocation.id === id),
       }),
+  );
+  provide(
+    bind(Startable),
+    { ports: ClosedPorts, client: ClientRuntime, rpc: RpcClient, clock: Clock, logger: namedLogger('agent.ports') },
+    clientClosedPorts,
   );
   provide(
     rebind(DefaultTokenResolver),

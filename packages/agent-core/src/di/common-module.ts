@@ -1,3 +1,4 @@
+import { closedPortsModule } from './closed-ports-module.js';
 import { combineModules } from './combine-modules.js';
 import { joinModule } from './join-module.js';
 import { lifecycleModule } from './lifecycle-module.js';
@@ -21,6 +22,7 @@ export const commonModule = combineModules([
   rpcModule,
   httpModule,
   certificatesModule,
+  closedPortsModule,
   joinModule,
   agentRoutesModule,
   clientRoutesModule,

@@ -6,6 +6,7 @@ import { LogHub } from '@steppe/log-stream/di';
 import { Lifecycle } from '@steppe/runtime';
 import { RestartAnnouncer } from '../client/restart-link.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
+import { ClosedPorts } from '../closed-ports/closed-ports.js';
 import { HttpApi } from '../api/http-api.js';
 import { AgentAddresses as AgentAddressesImpl } from '../identity/agent-addresses.js';
 import { createIdentity } from '../identity/create-identity.js';
@@ -66,6 +67,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       restartAnnouncer: optional(RestartAnnouncer),
       client: optional(ClientRuntime),
       tls: TlsMonitor,
+      closedPorts: ClosedPorts,
       added: optional(AddedServices),
       clock: Clock,
       logger: namedLogger('agent'),

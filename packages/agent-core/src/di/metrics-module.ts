@@ -13,6 +13,7 @@ import {
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
 import { MetricsRegistry } from '@steppe/runtime';
+import { ClosedPorts } from '../closed-ports/closed-ports.js';
 import { MetricsCache } from '../metrics/metrics-cache.js';
 import { MetricsCollector } from '../metrics/metrics-collector.js';
 import { MetricsPusher } from '../metrics/metrics-pusher.js';
@@ -66,7 +67,7 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
   bind(Startable).toService(RuntimeGauges);
   provide(
     bind(MetricsRoutes),
-    { config: AgentConfig, cache: MetricsCache },
+    { config: AgentConfig, cache: MetricsCache, ports: ClosedPorts },
     ({ config: { telemetry }, ...deps }) =>
       new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl === true }, deps),
   );

@@ -1,7 +1,8 @@
-import { namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { AgentConfig } from '@steppe/config/di';
 import { RpcClientOptions, RpcSecurity, RpcSelf } from '@steppe/rpc/di';
 import { ContainerModule } from 'inversify';
+import { AdmissionRequests } from '../closed-ports/admission-requests.js';
 import { ClientKeys } from '../rpc/client-keys.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
 import { SecurityWarnings } from '../rpc/security-warnings.js';
@@ -49,9 +50,20 @@ export const rpcModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(SecurityWarnings);
   bind(Reloadable).toService(SecurityWarnings);
-  provide(bind(RpcClientOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
-    dialTimeoutMs: rpc.dialTimeoutMs,
-    keepAliveIntervalMs: rpc.keepAliveIntervalMs,
-    keepAliveTimeoutMs: rpc.connectionWriteTimeoutMs,
-  }));
+  provide(
+    bind(AdmissionRequests),
+    { config: AgentConfig, certificates: RpcCertificates, clock: Clock, logger: namedLogger('agent.ports') },
+    (deps) => new AdmissionRequests(deps),
+  );
+  bind(Startable).toService(AdmissionRequests);
+  provide(
+    bind(RpcClientOptions),
+    { config: AgentConfig, admission: AdmissionRequests },
+    ({ config: { rpc }, admission }) => ({
+      onUnreachable: (address: string) => admission.ask(address),
+      dialTimeoutMs: rpc.dialTimeoutMs,
+      keepAliveIntervalMs: rpc.keepAliveIntervalMs,
+      keepAliveTimeoutMs: rpc.connectionWriteTimeoutMs,
+    }),
+  );
 });

@@ -5,6 +5,9 @@
 export { AGENT_ERRORS } from '../routes/errors.js';
 export { additionsOf, checkOptions, invalidOptions } from '../di/app-options.js';
 export { wireAgent } from '../di/wiring/wire-agent.js';
+export { AdmissionRequests } from '../closed-ports/admission-requests.js';
+export { ClosedPorts } from '../closed-ports/closed-ports.js';
+export { RevocationCheck } from '../di/closed-ports-module.js';
 export { AgentClock } from '../clock/agent-clock.js';
 export { combineModules } from '../di/combine-modules.js';
 export { ClientCertificateCheck, LocalMember, RequestAdmission, TokenSubstitution } from '../di/tokens.js';
@@ -48,7 +51,7 @@ export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';
 export { clientDir } from '../identity/create-identity.js';
 export type { IssuingCa } from '../certificates/certificate-issuer.js';
-export { CertificateIssuer, issuingCaOf } from '../certificates/certificate-issuer.js';
+export { CertificateIssuer, hostOf, issuingCaOf } from '../certificates/certificate-issuer.js';
 export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';
 export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-methods.js';
 export { checkReplaceable, readPem, replaceCaFile, replacePem } from '../certificates/pem-files.js';

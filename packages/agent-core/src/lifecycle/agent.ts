@@ -35,6 +35,8 @@ export interface AgentDeps {
   readonly restartAnnouncer?: { announce(): Promise<void> } | undefined;
   /** Asked before the start only, so that an agent with an expired certificate can still stop its tasks. */
   readonly tls?: { assertUsable(): void };
+  /** Applies `close_ports` before anything listens. */
+  readonly closedPorts?: { restore(): Promise<void> };
   /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
   readonly deactivate?: () => Promise<void>;
   readonly logger: Logger;
@@ -111,6 +113,7 @@ export class Agent {
   async start(): Promise<void> {
     try {
       this.#deps.tls?.assertUsable();
+      if (this.#deps.closedPorts !== undefined) await this.#deps.closedPorts.restore();
       await this.#deps.lifecycle.start();
     } catch (error) {
       await this.#close();

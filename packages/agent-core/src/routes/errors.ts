@@ -58,6 +58,10 @@ export const AGENT_ERRORS = {
   },
   RELOAD_FAILED: { status: 500, level: 'warn', text: (reason: string) => `reloading config failed: ${reason}` },
   ISSUER_MISSING: { status: 400, text: (reason: string) => `cannot issue certificates: ${reason}` },
+  ADMISSION_REFUSED: {
+    status: 403,
+    text: (reason: string) => `the server keeps its ports closed to this agent: ${reason}`,
+  },
   RENEWAL_DISABLED: { status: 400, text: 'this agent does not renew its certificate: tls.auto_renew is off' },
   RENEWAL_FAILED: { status: 500, text: (reason: string) => `failed to renew the certificate: ${reason}` },
   PPROF_ROOT: { status: 404, text: 'Invalid method' },

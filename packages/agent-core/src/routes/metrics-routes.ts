@@ -1,6 +1,7 @@
 import { defineRoute, type HttpRouteContribution, type Reply } from '@steppe/http';
 import { JSON_HEADERS, whenReady } from '@steppe/http/internal';
 import { oneOf } from '@steppe/http/schema';
+import type { ClosedPorts } from '../closed-ports/closed-ports.js';
 import type { MetricsCache } from '../metrics/metrics-cache.js';
 import { PROMETHEUS_CONTENT_TYPE } from '../metrics/metrics-prometheus.js';
 import { agentError } from './errors.js';
@@ -14,8 +15,17 @@ export class MetricsRoutes implements HttpRouteContribution {
 
   constructor(
     options: { readonly prometheus: boolean; readonly requiresAcl: boolean },
-    { cache }: { readonly cache: Pick<MetricsCache, 'read'> },
+    { cache, ports }: { readonly cache: Pick<MetricsCache, 'read'>; readonly ports: Pick<ClosedPorts, 'isOutsider'> },
   ) {
+    const read = (prometheus: boolean, isPretty: boolean): Reply | Promise<Reply> => {
+      if (prometheus && !options.prometheus) throw agentError('PROMETHEUS_DISABLED');
+      const jsonFormat = isPretty ? 'prettyJson' : 'json';
+      const headers = prometheus ? PROMETHEUS_HEADERS : JSON_HEADERS;
+      return whenReady(
+        cache.read(prometheus ? 'prometheus' : jsonFormat),
+        (body): Reply => ({ kind: 'bytes', status: 200, body, headers, isShared: true }),
+      );
+    };
     this.routes = [
       defineRoute({
         path: '/v1/metrics',
@@ -27,14 +37,11 @@ export class MetricsRoutes implements HttpRouteContribution {
         },
         acl: options.requiresAcl ? { requires: ['AgentRead'], tokenErrors: 'explained' } : undefined,
         parameters: (query) => ({ prometheus: query.get('format') === 'prometheus' }),
-        handle: ({ parameters: { prometheus }, query }) => {
-          if (prometheus && !options.prometheus) throw agentError('PROMETHEUS_DISABLED');
-          const jsonFormat = query.pretty ? 'prettyJson' : 'json';
-          const headers = prometheus ? PROMETHEUS_HEADERS : JSON_HEADERS;
-          return whenReady(
-            cache.read(prometheus ? 'prometheus' : jsonFormat),
-            (body): Reply => ({ kind: 'bytes', status: 200, body, headers, isShared: true }),
-          );
+        handle: (request) => {
+          const reply = (): Reply | Promise<Reply> => read(request.parameters.prometheus, request.query.pretty);
+          // The API of a server with `close_ports` stays open, but metrics name its jobs and nodes.
+          const isOutsider = ports.isOutsider(request.connection?.remoteAddress ?? '');
+          return isOutsider ? request.authorize('AgentRead').then(reply) : reply();
         },
       }),
     ];

@@ -6,5 +6,6 @@ export { fileInEffect, replacementOf } from '../file-in-effect.js';
 export type { JoinTokenParts } from '../join-token.js';
 export { formatJoinToken, JOIN_TOKEN_BYTES, parseJoinToken } from '../join-token.js';
 export { loadX509 } from '../load-x509.js';
+export { namesServer, proveMembership, refuseMembership, type MembershipProof } from '../membership-proof.js';
 export type { DistinguishedName } from '../x509.js';
 export { regionProof } from '../region-proof.js';

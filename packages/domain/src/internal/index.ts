@@ -142,6 +142,13 @@ export { isHealthyService, serviceHealth, withoutSpared } from '../service/servi
 export { volumeStampOf } from '../volume/volume-stamp.js';
 export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
+export {
+  ADMISSION_PATH,
+  CLOSED_PORTS_ATTRIBUTE,
+  CLOSED_PORTS_FILE,
+  CLOSED_PORTS_TAG,
+  closedPortsTable,
+} from '../node/closed-ports.js';
 export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';

@@ -20,6 +20,7 @@ const OTHER_PORTS: Readonly<Record<string, string>> = { '4646': 'the HTTP API', 
 export interface DiallerOptions {
   /** Timeout for connecting, including the handshake, in milliseconds. Nomad's `rpc.dial_timeout`. */
   readonly dialTimeoutMs: number;
+  readonly onUnreachable?: ((address: string) => string | undefined) | undefined;
 }
 
 export interface DiallerDeps {
@@ -104,7 +105,8 @@ export class Dialler {
     const refused = refusalOf(error);
     if (refused === undefined) {
       const reason = codeOf(error) === 'ECONNREFUSED' ? 'connect: connection refused' : errorMessage(error);
-      const message = `dial tcp ${address}: ${reason}${advice}`;
+      const known = this.#isClosed ? undefined : this.#options.onUnreachable?.(address);
+      const message = `dial tcp ${address}: ${reason}${known === undefined ? advice : ` (${known})`}`;
       return rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, message, error);
     }
     const { reason } = refused;

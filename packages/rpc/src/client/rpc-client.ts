@@ -32,6 +32,8 @@ export interface RpcClientOptions extends RpcSessionOptions {
   readonly defaultTimeoutMs?: number;
   /** Timeout for connecting and authenticating, in milliseconds. Default: 10,000. Nomad's `rpc.dial_timeout`. */
   readonly dialTimeoutMs?: number;
+  /** Called when no connection to an address can be opened. @returns a known reason for that, which the error then names */
+  readonly onUnreachable?: (address: string) => string | undefined;
 }
 
 export interface RpcClientDeps {
@@ -110,12 +112,17 @@ export class Http2RpcClient implements RpcClient, Startable {
   #isStopped = false;
 
   constructor(options: RpcClientOptions, deps: RpcClientDeps) {
-    const { defaultTimeoutMs = DEFAULT_TIMEOUT_MS, dialTimeoutMs = DEFAULT_DIAL_TIMEOUT_MS, ...session } = options;
+    const {
+      defaultTimeoutMs = DEFAULT_TIMEOUT_MS,
+      dialTimeoutMs = DEFAULT_DIAL_TIMEOUT_MS,
+      onUnreachable,
+      ...session
+    } = options;
     this.#session = { ...DEFAULT_SESSION_OPTIONS, ...session };
     this.#defaultTimeoutMs = defaultTimeoutMs;
     this.#deps = deps;
     this.#meter = new CallMeter('dialler', deps);
-    this.#dialler = new Dialler({ dialTimeoutMs }, { ...deps, meter: this.#meter });
+    this.#dialler = new Dialler({ dialTimeoutMs, onUnreachable }, { ...deps, meter: this.#meter });
   }
 
   async start(): Promise<void> {

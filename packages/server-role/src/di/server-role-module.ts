@@ -2,6 +2,7 @@ import { combineModules } from '@steppe/agent-core/internal';
 import { RESOURCE_MODULES } from '@steppe/region-api/di';
 import { authenticationModule } from './authentication-module.js';
 import { caRotationModule } from './ca-rotation-module.js';
+import { closedPortsModule } from './closed-ports-module.js';
 import { clusterModule } from './cluster-module.js';
 import { csiAttachmentsModule } from './csi-attachments-module.js';
 import { enrollmentModule } from './enrollment-module.js';
@@ -27,6 +28,7 @@ export const serverRoleModule = combineModules([
   forwardingModule,
   rpcEndpointsModule,
   enrollmentModule,
+  closedPortsModule,
   caRotationModule,
   authenticationModule,
   replicationModule,

@@ -1,9 +1,29 @@
-import type { AgentRole } from '@steppe/certificates/internal';
+import { proveMembership, type AgentRole } from '@steppe/certificates/internal';
+import { ADMISSION_PATH } from '@steppe/domain/internal';
 import type { Problem } from '../errors.js';
 import { tryConnection } from '../machine/ports.js';
 import { formatEndpoint, type Endpoint } from '../plan/endpoint.js';
 import { DEFAULT_SETTINGS } from '../plan/settings.js';
+import { callAgent } from './agent-api.js';
+import type { Admission } from './enroll.js';
 import type { Enrollment } from './enrollment-reply.js';
+
+const ADMISSION_TIMEOUT_MS = 2_000;
+
+/**
+ * Asks every server to admit this machine, in case its ports are closed. Servers do not tell the port of their API, so
+ * this takes that of the enrollment. Never rejects.
+ * @param key - of the enrollment's certificate
+ */
+export async function requestAdmission({ api, servers, certificate, ca }: Admission, key: string): Promise<void> {
+  const hosts = new Set(servers.flatMap((server) => Object.values(server).map(({ host }) => host)));
+  const request = { body: proveMembership(certificate, key), timeoutMs: ADMISSION_TIMEOUT_MS };
+  // During a rotation, servers have certificates of different CAs.
+  const trust = { ...api.trust, ca };
+  await Promise.allSettled(
+    [...hosts].map((host) => callAgent({ host, port: api.port, trust }, ADMISSION_PATH, request)),
+  );
+}
 
 /** Tries the ports that an agent needs on the servers. Some servers may be down, so only a port that all lack is a problem. */
 export async function findUnreachablePorts(

@@ -1,10 +1,29 @@
 import { findExposure } from '@steppe/runtime/internal';
-import { chmodSync, chownSync, existsSync, readFileSync, realpathSync, rmSync, statSync } from 'node:fs';
+import {
+  chmodSync,
+  chownSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmdirSync,
+  rmSync,
+  statSync,
+} from 'node:fs';
 import { dirname, join } from 'node:path';
 import { failure, type Problem } from '../errors.js';
 import type { Layout } from '../plan/layout.js';
-import { nodeOfUnit, PROGRAMS_DIR, UNIT_MARK, UNITS, unitText, unusablePrograms, withPrograms } from '../plan/units.js';
-import { createFile, isPresent, isPublic, readIfPresent, rewriteFile } from './files.js';
+import {
+  CLOSED_PORTS_DROP_IN,
+  nodeOfUnit,
+  PROGRAMS_DIR,
+  UNIT_MARK,
+  UNITS,
+  unitText,
+  unusablePrograms,
+  withPrograms,
+} from '../plan/units.js';
+import { createFile, ensureDirectory, isPresent, isPublic, readIfPresent, rewriteFile } from './files.js';
 import { executableOf } from './processes.js';
 import type { SetupHost } from './setup-host.js';
 
@@ -14,6 +33,7 @@ const installedFile = (unit: string): string => `/etc/systemd/system/${unit}.ser
 /** The bundle of each program has a copy of `packaging/systemd`. */
 const shippedFile = (unit: string, { agent }: SetupHost): string =>
   join(dirname(agent[1]), 'systemd', `${unit}.service`);
+const DROP_IN = `${installedFile(UNITS.server[0])}.d/close-ports.conf`;
 const isOurs = (unit: string): boolean => readIfPresent(installedFile(unit))?.startsWith(UNIT_MARK) === true;
 
 export const unitOf = ({ role }: Layout): string => UNITS[role][0];
@@ -73,6 +93,21 @@ export async function updateUnits(layout: Layout, isUpgrade: boolean, host: Setu
     hasChanged = true;
   }
   if (hasChanged) await mustRun(host, 'systemctl', 'daemon-reload');
+}
+
+/** Lets a server's unit change the firewall, or no longer. @returns whether that was different */
+export async function allowFirewall(isAllowed: boolean, host: SetupHost): Promise<boolean> {
+  if (isAllowed === isPresent(DROP_IN)) return false;
+  if (isAllowed) {
+    ensureDirectory(dirname(DROP_IN), 0o755);
+    createFile(DROP_IN, CLOSED_PORTS_DROP_IN, 0o644);
+  } else {
+    rmSync(DROP_IN);
+    if (readdirSync(dirname(DROP_IN)).length === 0) rmdirSync(dirname(DROP_IN));
+  }
+  host.print(`${isAllowed ? 'Installed' : 'Removed'} ${DROP_IN}.`);
+  await mustRun(host, 'systemctl', 'daemon-reload');
+  return true;
 }
 
 /** Whether an upgrade would give the running agent this process's Node.js in place of another. */
@@ -146,6 +181,7 @@ export async function disableUnits(layout: Layout, host: SetupHost): Promise<voi
 
 /** Removes the units that `init` or `join` has installed. @returns what was kept */
 export async function removeUnits(layout: Layout, host: SetupHost): Promise<readonly string[]> {
+  if (layout.role === 'server' && hasUnit(layout)) await allowFirewall(false, host);
   const own = installedUnits(layout).filter(isOurs).map(installedFile);
   for (const file of own) {
     rmSync(file);

@@ -14,6 +14,12 @@ export const PROGRAMS_DIR = '/usr/local/lib/steppe';
 /** The first line of the units that these commands have installed. */
 export const UNIT_MARK = '# Installed by `steppe init` or `steppe join`, which keep your changes.\n';
 
+/** Added to the unit of a server with `close_ports`, which runs as the user steppe. */
+export const CLOSED_PORTS_DROP_IN = `# Installed for close_ports = true. \`steppe start\` removes it when that is off.
+[Service]
+AmbientCapabilities=CAP_NET_ADMIN
+`;
+
 /** The server's unit hides these with `ProtectHome` and `PrivateTmp`, and they may be empty or not mounted at boot. */
 const HOME_OR_TEMPORARY = /^\/(?:home|root|run\/user|tmp|var\/tmp)\//;
 const INSTALL_REMEDY = 'Install it for all users under /usr, /usr/local or /opt, or leave out -systemd.';

@@ -1,4 +1,4 @@
-import { BlockList, isIPv4 } from 'node:net';
+import { BlockList, isIP, isIPv4 } from 'node:net';
 
 /** One address of a network interface. */
 export interface InterfaceAddress {
@@ -32,6 +32,12 @@ const LINK_LOCAL = blocks('169.254.0.0/16', 'fe80::/10');
 
 /** Whether the address is private according to RFC 1918, 6598 or 4193. */
 export const isPrivateAddress = (address: string): boolean => PRIVATE.check(address, familyOf(address));
+
+const NOT_ROUTED = blocks('0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '::/127', 'fe80::/10');
+
+/** Whether a text is an IP address that hosts of the internet can have a route to. */
+export const isPublicAddress = (text: string): boolean =>
+  isIP(text) !== 0 && !isPrivateAddress(text) && !NOT_ROUTED.check(text, familyOf(text));
 
 export const isPrivate = ({ address }: InterfaceAddress): boolean => isPrivateAddress(address);
 

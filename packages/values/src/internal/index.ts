@@ -16,7 +16,7 @@ export { describeIssue, isUnknownKey, locateIssue } from '../schema/config-schem
 export type { ConfigIssue, ConfigSchema } from '../schema/config-schema.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
-export { isPrivateAddress } from '../addresses/interfaces.js';
+export { isPrivateAddress, isPublicAddress } from '../addresses/interfaces.js';
 export { checkJsonRow, isJsonCheck, jsonProblem, jsonProblems } from '../json/json-problem.js';
 export { contract } from '../contract/contract-namespace.js';
 export type { Contract } from '../contract/contract.js';

@@ -5,6 +5,7 @@ import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
 import { SAFEGUARDS_CHECK } from './safeguards-check.js';
 import { DOMAIN_CHECK } from './domain-check.js';
+import { EXPOSURE_CHECKS } from './exposure-checks.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
 import { ISOLATION_CHECK } from './isolation-check.js';
 import { JOB_CHECKS } from './job-checks.js';
@@ -28,6 +29,7 @@ export const CHECKS: readonly Check[] = [
   ...SECURITY_CHECKS,
   CONFINEMENT_CHECK,
   ISOLATION_CHECK,
+  ...EXPOSURE_CHECKS,
   UNHEARD_CHECK,
   ...NODE_CHECKS,
   VAULT_CHECK,

@@ -134,7 +134,7 @@ const keyFindings = ({ secretFiles }: InstalledAgent): readonly Outcome[] =>
 function etcdFindings(agent: InstalledAgent): readonly Outcome[] {
   const subject = subjectOf(agent);
   const remedy =
-    'On Debian, run `apt-get install etcd-server` and `systemctl disable --now etcd`: the server starts etcd itself.';
+    'On Debian 12, Ubuntu 24.04 and newer, run `apt-get install etcd-server` and `systemctl disable --now etcd`: the server starts etcd itself. Elsewhere, put the `etcd` of a release of the etcd project into /usr/local/bin.';
   return given(
     agent.etcdProblem ?? { value: null },
     (cause) => (cause === null ? [] : [{ severity: 'critical', subject, cause, remedy }]),

@@ -4,6 +4,7 @@ import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 import type { Fact } from './fact.js';
+import type { TaskPort } from './task-ports.js';
 import type { Expiring } from './tls-files.js';
 import { untrusted } from './untrusted-json.js';
 
@@ -19,6 +20,8 @@ export interface AgentFacts {
   readonly attributes?: Fact<NodeAttributes>;
   /** Only for a node; `undefined` as a value if its version does not report them. */
   readonly isolation?: Fact<readonly ReportedGap[] | undefined>;
+  /** Only for a node with a public address. */
+  readonly taskPorts?: Fact<readonly TaskPort[]>;
 }
 
 /** A protection that a node lacks. A newer agent may have codes that this program does not know. */
@@ -50,6 +53,10 @@ export interface AgentSettings {
   readonly extensions: readonly string[];
   /** Stored data without an extension on this server, such as `table quotas`. */
   readonly orphaned: readonly string[];
+  /** Of its machine. Agents up to 0.5.0 report none. */
+  readonly publicAddresses: readonly string[];
+  /** Those at which it listens on a port that it could close, and has not. */
+  readonly openAddresses: readonly string[];
 }
 
 interface StateSettings {
@@ -110,6 +117,7 @@ const SELF = object({
     orphaned: object({ tables: text, cursors: text }),
     client: object({ node_id: text }),
     serf: object({ encrypted: text }),
+    exposure: object({ public_addresses: text, open_addresses: text }),
     tls: TLS_STATS,
     state: v.optional(STATE_STATS),
   }),
@@ -163,6 +171,8 @@ export async function readSettings(
       ...labelled('table', stats.orphaned.tables),
       ...labelled('cursor of subscriber', stats.orphaned.cursors),
     ],
+    publicAddresses: itemsOf(stats.exposure.public_addresses),
+    openAddresses: itemsOf(stats.exposure.open_addresses),
   };
 }
 
@@ -203,8 +213,9 @@ export async function readIsolation(
   return decodeValue(ISOLATION, reply).IsolationGaps?.map(({ Code, Detail }) => ({ code: Code, detail: Detail }));
 }
 
-const labelled = (label: string, names: string): readonly string[] =>
-  names === '' ? [] : names.split(',').map((name) => `${label} ${name}`);
+const itemsOf = (items: string): readonly string[] => (items === '' ? [] : items.split(','));
+
+const labelled = (label: string, names: string): readonly string[] => itemsOf(names).map((name) => `${label} ${name}`);
 
 const isProblem = ({ isFailed, message }: CheckResult): boolean => isFailed || message !== 'ok';
 

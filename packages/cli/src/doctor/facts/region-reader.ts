@@ -30,6 +30,7 @@ import {
 } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
+import { readTaskPorts } from './task-ports.js';
 import { untrusted } from './untrusted-json.js';
 
 export interface UnhealthyJob {
@@ -215,7 +216,7 @@ export class RegionReader {
   async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
     const settings = await this.#read('agent:read', (options) => readSettings(this.#client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
-    const { nodeId } = settings.value;
+    const { nodeId, publicAddresses } = settings.value;
     // Second, so that its round trip, which limits the precision of the clock, has no handshake.
     return {
       settings,
@@ -223,6 +224,9 @@ export class RegionReader {
       ...(nodeId !== '' && {
         attributes: await this.#attributes(nodeId),
         isolation: await this.#read('agent:read', (options) => readIsolation(this.#client, target, options)),
+        ...(publicAddresses.length > 0 && {
+          taskPorts: await this.#read('node:read', (options) => readTaskPorts(this.#client, nodeId, options)),
+        }),
       }),
     };
   }

@@ -1,0 +1,37 @@
+import type { ClientRuntime } from '@steppe/client';
+import { AddressWatch } from '@steppe/client/internal';
+import type { RpcClient } from '@steppe/rpc';
+import type { Clock, Logger, Startable } from '@steppe/runtime';
+import { reservedName } from '@steppe/values/internal';
+import { addressReader } from '../client/read-addresses.js';
+import type { ClosedPorts } from './closed-ports.js';
+
+interface ClientClosedPortsDeps {
+  readonly ports: Pick<ClosedPorts, 'isEnabled' | 'setRegion'>;
+  readonly client: Pick<ClientRuntime, 'nodeId' | 'nodeSecret' | 'servers'>;
+  readonly rpc: RpcClient;
+  readonly clock: Clock;
+  readonly logger: Logger;
+}
+
+/** Gives the closed port of an agent without the server role the addresses that its servers list. */
+export function clientClosedPorts({ ports, client, rpc, ...deps }: ClientClosedPortsDeps): Startable {
+  const read = addressReader(rpc, 'closed');
+  const watch = new AddressWatch({
+    ...deps,
+    read: (server, version, signal) =>
+      read(server, { id: client.nodeId, secret: client.nodeSecret }, version, { signal }),
+    servers: () => client.servers(),
+    // Servers of earlier releases list none. No agent needs this port, so it then admits nobody.
+    onChange: (addresses) => ports.setRegion(addresses ?? []),
+  });
+  return {
+    name: reservedName('closed-ports-addresses'),
+    // The node has its ID by then.
+    phase: 'listen',
+    start: async () => {
+      if (ports.isEnabled) watch.start();
+    },
+    stop: () => watch.stop(),
+  };
+}
