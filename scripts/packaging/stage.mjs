@@ -37,7 +37,8 @@ export async function stagePackage(source, target) {
     mkdirSync(dirname(join(target, file)), { recursive: true });
     writeFileSync(join(target, file), text);
   }
-  if (existsSync(join(directory, SCRIPTS))) cpSync(join(directory, SCRIPTS), join(target, SCRIPTS), { recursive: true });
+  if (existsSync(join(directory, SCRIPTS)))
+    cpSync(join(directory, SCRIPTS), join(target, SCRIPTS), { recursive: true });
   const modules = new Map([...files].filter(([file]) => !file.endsWith('.map')));
   bundled.push(...(await writeCommonJs({ directory, modules, target })));
   copyDeclarations({ directory, entries: filesOf(entries), target, includesLibraries: merges });

@@ -6,17 +6,21 @@ import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { savedConnection } from '@steppe/setup';
-import { rememberMachine } from '@steppe/setup/internal';
-import { joinHostPort, oneLine } from '@steppe/values/internal';
+import { isWildcard, rememberMachine } from '@steppe/setup/internal';
+import { isPrivateAddress, joinHostPort, oneLine } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
 import { warnTo } from '../app/event-printer.js';
 import { onlyCertificates, saveConnection } from '../setup/connection.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { readBody } from '../shared/read-body.js';
+import { serversOf, type Server } from './addresses.js';
 import { readFacts, systemLayout, type MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
+import type { Region } from './obstacles.js';
 import { script } from './scripts.js';
 
+const MAX_REPLY_BYTES = 65_536;
 const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string() }) }) });
 
 /** Whether a machine trusts a CA in this file. */
@@ -30,10 +34,29 @@ export function remember({ destination, facts }: Machine, { environment }: CliIo
   if (sharesCa(facts, savedConnection(environment)?.caCert)) rememberMachine(destination, environment);
 }
 
+async function listLiveServers(client: ApiClient): Promise<Parameters<typeof serversOf>[0]> {
+  const { Members, ServerRegion } = await client.get('/v1/agent/members');
+  return Members.filter(({ Status, Tags }) => Status === 'alive' && Tags?.['region'] === ServerRegion);
+}
+
+/** What a new machine must fit. Whatever the token may not read is left out. */
+export async function readRegion(client: ApiClient): Promise<Region & { readonly servers: readonly Server[] }> {
+  const members = await listLiveServers(client).catch(() => []);
+  const nodes = await client.get('/v1/nodes').catch(() => []);
+  const { header, body } = await client.send('GET', '/v1/status/peers?stale');
+  const aheadMs = Date.parse(header('date') ?? '') - Date.now();
+  await readBody(body, MAX_REPLY_BYTES);
+  return {
+    servers: serversOf(members),
+    serverNames: members.map(({ Name }) => Name.replace(/\.[^.]*$/, '')),
+    nodeNames: nodes.filter(({ Status }) => Status === 'ready').map(({ Name }) => Name),
+    aheadMs,
+  };
+}
+
 /** The live servers of the region whose version is not that of this program. */
 export async function listOtherVersions(client: ApiClient): Promise<readonly { name: string; version: string }[]> {
-  const { Members, ServerRegion } = await client.get('/v1/agent/members');
-  return Members.filter(({ Status, Tags }) => Status === 'alive' && Tags?.['region'] === ServerRegion)
+  return (await listLiveServers(client))
     .map(({ Name, Tags }) => ({ name: Name, version: Tags?.['build']?.split('+steppe.')[1] ?? '' }))
     .filter(({ version }) => version !== BUILD.steppeVersion);
 }
@@ -57,11 +80,10 @@ export async function warnOfMissingSandbox(client: ApiClient, name: string, io: 
 }
 
 /** Saves the connection to a first server. Its CA and token come over SSH, so the host key vouches for them. */
-export async function connectTo({ shell }: Machine, io: CliIo): Promise<void> {
+export async function connectTo({ shell, address: sshAddress }: Machine, io: CliIo): Promise<void> {
   const facts = await readFacts(shell);
-  const saved = savedConnection(io.environment);
-  if (facts.server === undefined || (sharesCa(facts, saved?.caCert) && saved?.token !== '')) return;
-  const { address, httpPort, region } = facts.server;
+  if (facts.server === undefined) return;
+  const { address, outerAddress, bind, httpPort, region } = facts.server;
   const token = await shell.run(
     'read the management token',
     script('inspect', ['print_file', systemLayout('server').token]),
@@ -73,18 +95,22 @@ export async function connectTo({ shell }: Machine, io: CliIo): Promise<void> {
       url: new URL('/v1/agent/health', urlOf(host)),
       tls: clientTls({ ca, serverName: tlsServerName }),
     };
-    await httpRequest(request, { clock: new SystemClock(), timeoutMs: 10_000, maxBytes: 65_536 });
+    await httpRequest(request, { clock: new SystemClock(), timeoutMs: 10_000, maxBytes: MAX_REPLY_BYTES });
     return host;
   };
-  // Behind NAT, only the name that ssh has used leads to the machine.
-  const outer = (await shell.findHost()).name ?? address;
-  const reached = await tryHost(outer)
-    .catch(() => (outer === address ? undefined : tryHost(address)))
-    .catch(() => undefined);
-  const url = urlOf(reached ?? outer);
+  // A name outlasts an address, so it comes first.
+  const named = (await shell.findHost()).name ?? address;
+  const attempts = [...new Set([named, outerAddress || address, address])].map((host) =>
+    tryHost(host).catch(() => undefined),
+  );
+  let reached: string | undefined;
+  for (const attempt of attempts) reached ??= await attempt;
+  // A server on a private card does not listen where ssh has reached it.
+  const isOnOtherCard = !isWildcard(bind) && bind !== sshAddress && isPrivateAddress(address);
+  const url = urlOf(reached ?? (isOnOtherCard ? address : named));
   saveConnection({ address: url, servers: [], ca, tlsServerName, token }, io);
   if (reached === undefined)
     warnTo(io)(
-      `This workstation cannot reach ${url}. Open that port in the firewall, or correct "address" in the saved connection. The server has the address ${address}.`,
+      `This workstation cannot reach ${url}. ${isOnOtherCard ? 'Connect it to that network' : 'Open that port in the firewall'}, or correct "address" in the saved connection. The server has the address ${address}.`,
     );
 }

@@ -1,17 +1,27 @@
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
 import { savedConnection } from '@steppe/setup';
-import { invalidSettings, settingsOf } from '@steppe/setup/internal';
+import { formatEndpoint, invalidSettings, refuseIfAny, settingsOf, type Endpoint } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { connectTo, findNodeVersion, listOtherVersions, remember, sharesCa, warnOfMissingSandbox } from './cluster.js';
+import { chooseForFounder, chooseForJoiner, findDialed, type Choice, type Server } from './addresses.js';
+import {
+  connectTo,
+  findNodeVersion,
+  listOtherVersions,
+  readRegion,
+  remember,
+  sharesCa,
+  warnOfMissingSandbox,
+} from './cluster.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
-import { readFacts } from './machine-facts.js';
-import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan } from './machines.js';
+import { afterFirstBoot, readFacts, systemLayout } from './machine-facts.js';
+import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan, type Step } from './machines.js';
+import { findObstacles } from './obstacles.js';
 import {
   chooseNode,
   fetchParts,
@@ -21,8 +31,10 @@ import {
   type Part,
   type Release,
 } from './own-release.js';
-import { missingPackages, platformOf } from './requirements.js';
-import { chooseRoles, ROLE_FLAGS, setupArguments, type Roles } from './roles.js';
+import { findLackOfRoom, missingPackages, platformOf } from './requirements.js';
+import { chooseRoles, placeOf, ROLE_FLAGS, setupArguments, type RoleFlags, type Roles } from './roles.js';
+import { trialsOf } from './trials.js';
+import { planTunnel } from './tunnel.js';
 
 const FLAGS = {
   ...ROLE_FLAGS,
@@ -36,49 +48,81 @@ const FLAGS = {
 type Flags = FlagValues<typeof FLAGS>;
 
 interface Addition {
+  /** The facts of a copy have none of the agents that it has inherited. */
   readonly machine: Machine;
   readonly roles: Roles;
-  readonly flags: Flags;
+  readonly flags: RoleFlags;
+  readonly via?: Endpoint | undefined;
   readonly client: ApiClient;
   readonly io: CliIo;
 }
 
 /** As with `init -client`. */
 const CLIENT_PORT_OFFSET = 10;
+const MAX_SKEW_MS = 30_000;
 
 export const machineAdd = defineCommand({
   flags: FLAGS,
   takes: '<user@host>',
-  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. Can be repeated.',
+  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. It first checks the machine, and tries the connections that it needs. Can be repeated.',
   hasOwnAdvice: true,
-  run: ({ flags, args, io }) => {
+  run: async ({ flags, args, io }) => {
     const destination = requireArgument(args, '<user@host>');
     const [invalid] = invalidSettings(settingsOf(flags, { name: 'any', address: '127.0.0.1' }));
     if (invalid !== undefined) throw new UsageError(`${invalid.cause} ${invalid.remedy}`);
-    return changeMachines([destination], { flags, io }, ([machine]) => planAddition(machine, flags, io));
+    const tunnel = flags['new-cluster'] === true ? undefined : await planTunnel(io);
+    const options = [...(flags['ssh-option'] ?? []), ...(tunnel === undefined ? [] : [tunnel.option])];
+    return changeMachines([destination], { flags: { ...flags, 'ssh-option': options }, io }, async ([machine]) =>
+      planAddition(await afterFirstBoot(machine, io), flags, { io, toCluster: tunnel?.io ?? io }),
+    );
   },
 });
 
-async function planAddition(machine: Machine, given: Flags, io: CliIo): Promise<Plan> {
-  const { destination, facts, address } = machine;
+const hasAgents = ({ facts }: Machine): boolean => (facts.server ?? facts.client) !== undefined;
+
+async function planAddition(
+  found: Machine,
+  flags: Flags,
+  { io, toCluster }: { readonly io: CliIo; readonly toCluster: CliIo },
+): Promise<Plan> {
+  const isCopy = flags['new-machine'] === true && hasAgents(found);
+  // The ports of a copy are held by the agents that `join` stops.
+  const machine = isCopy
+    ? { ...found, facts: { ...found.facts, server: undefined, client: undefined, usedPorts: [] } }
+    : found;
+  const { destination, facts } = machine;
   const source = { flags: {}, io };
   const isConnected = isAddressGiven(source) || savedConnection(io.environment) !== undefined;
   const relation = sharesCa(facts, connectionOf(source).caCert) ? 'same' : 'other';
-  const roles = chooseRoles(given, facts, isConnected ? relation : 'none');
-  // The default of `init` is a private address, which a workstation often cannot reach. A tunnel has no useful one.
-  const takesAddress = roles.isFirst && facts.server === undefined && !/^(?:$|127\.|::1$|fe80:)/.test(address);
-  const flags = takesAddress ? { address, ...given } : given;
-  const addition = { machine, roles, flags, client: createCommandClient(source), io };
+  const roles = chooseRoles(flags, facts, isConnected ? relation : 'none');
+  const client = createCommandClient({ flags: {}, io: toCluster });
+  const asked = { machine, roles, flags, client, io };
   const etcd = roles.isServer && facts.server === undefined && flags.single !== true;
-  const packages = missingPackages(destination, facts, { etcd, tasks: roles.isClient });
-  if (!roles.isFirst) await checkCluster(addition);
-  const release = await chooseRelease(addition);
+  const packages = missingPackages(destination, facts, {
+    etcd,
+    tasks: roles.isClient,
+    firewall: flags['close-ports'] === true,
+  });
+  if (!roles.isFirst) await checkCluster(asked);
+  const region = roles.isFirst ? undefined : await readRegion(client);
+  refuseIfAny([
+    ...(hasAgents(found) ? [] : findLackOfRoom(destination, facts)),
+    ...findObstacles(facts, roles, flags, region),
+  ]);
+  if (roles.isFirst && Math.abs(facts.aheadMs) > MAX_SKEW_MS)
+    warnTo(io)(
+      `The clocks of ${destination} and of this workstation differ by ${Math.round(Math.abs(facts.aheadMs) / 1_000)} seconds. Certificates need the right time: \`timedatectl set-ntp true\` synchronizes it.`,
+    );
+  const { warning, ...choice } = await chooseAddresses(asked, region?.servers ?? []);
+  const addition = { ...asked, ...choice };
+  const release = await chooseRelease({ ...asked, machine: found }, flags['node-version']);
+  if (warning !== undefined) warnTo(io)(warning);
   const name = release?.name ?? facts.current;
   const parts: Part[] = [];
   const plan = planOf(`On ${destination} (${facts.system}), this will:`, [
     ...installationSteps(machine, { packages, release, parts }, io),
     activationStep(machine, name, io),
-    { text: describeSetup(addition).join('\n  - '), run: () => (roles.isFirst ? found : join)(addition, name) },
+    ...(roles.isFirst ? foundingSteps : joiningSteps)(addition, name),
   ]);
   return {
     text: plan.text,
@@ -88,7 +132,8 @@ async function planAddition(machine: Machine, given: Flags, io: CliIo): Promise<
       const after = await readFacts(machine.shell);
       remember({ ...machine, facts: after }, io);
       // The connection to a new cluster has only just been saved.
-      if (after.client !== undefined) await warnOfMissingSandbox(createCommandClient(source), after.client.name, io);
+      if (after.client !== undefined)
+        await warnOfMissingSandbox(createCommandClient({ flags: {}, io: toCluster }), after.client.name, io);
       io.writeOut(`${destination} is ready, as ${describeRoles(roles)}.\n`);
     },
   };
@@ -105,11 +150,24 @@ async function checkCluster({ client, io }: Addition): Promise<void> {
     warnTo(io)(`The server ${other.name} runs version ${other.version}, and this program is ${BUILD.steppeVersion}.`);
 }
 
+/** An agent that exists keeps its addresses, unless the flags name others. */
+async function chooseAddresses(
+  { machine, roles, flags, client }: Addition,
+  servers: readonly Server[],
+): Promise<Choice> {
+  const { shell, facts, address: sshAddress } = machine;
+  if (roles.isFirst && hasAgents(machine)) return { flags };
+  const dialed = await findDialed(machine);
+  const situation = { flags, sshAddress, dialed, addresses: facts.addresses, trials: trialsOf(shell, client) };
+  if (roles.isFirst) return chooseForFounder(situation);
+  const isNewServer = roles.isServer && facts.server === undefined;
+  return chooseForJoiner(situation, servers, isNewServer ? 'server' : hasAgents(machine) ? 'member' : 'client');
+}
+
 /** `undefined` for a machine with agents, which only an upgrade may restart with other programs. */
-async function chooseRelease({ machine, roles, flags, client, io }: Addition): Promise<Release | undefined> {
+async function chooseRelease({ machine, roles, client, io }: Addition, wanted?: string): Promise<Release | undefined> {
   const { facts, destination } = machine;
-  const wanted = flags['node-version'];
-  if ((facts.server ?? facts.client) === undefined) {
+  if (!hasAgents(machine)) {
     // Compiled modules fit only one version, so all nodes should have the same.
     const usual = roles.isFirst ? undefined : await findNodeVersion(client);
     const platform = platformOf(facts);
@@ -129,57 +187,81 @@ function describeRoles({ isFirst, isServer, isClient }: Roles): string {
     .join(' and ');
 }
 
-function describeSetup({ machine: { facts }, roles, flags, io }: Addition): readonly string[] {
+/** What `init` or `join` does with these flags. */
+function describeSetup(action: string, roles: Roles, { machine: { facts }, flags }: Addition): string {
   const units = [
     roles.isServer && !facts.server && 'steppe',
     roles.isClient && !facts.client && 'steppe-worker',
   ].filter(Boolean);
-  const as = `as ${describeRoles(roles)}${flags.address === undefined ? '' : `, with the address ${flags.address}`}`;
-  const action = roles.isFirst
-    ? 'found a new cluster'
-    : `join the cluster at ${connectionOf({ flags: {}, io }).address}`;
+  const address = flags.address === undefined ? '' : `, with the address ${flags.address}`;
   return [
-    `${(facts.server ?? facts.client) === undefined ? action : 'finish what is missing of its setup'}, ${as}`,
+    `${units.length > 0 ? action : 'finish what is missing of its setup'}, as ${describeRoles(roles)}${address}`,
+    flags['new-machine'] === true && 'stop the agents that it has from another machine, and move their files aside',
+    flags.bind !== undefined && `listen on ${flags.bind}`,
+    flags['outer-address'] && `record its outer address ${flags['outer-address']}`,
+    flags['close-ports'] === true &&
+      `admit only the region's machines to the agent's ports${roles.isServer ? ", except for the server's API" : ''}`,
     units.includes('steppe') && 'create the user steppe',
-    units.length > 0 && `write to /etc/steppe and /var/lib, and start ${units.join(' and ')} under systemd`,
-    roles.isFirst &&
-      !sharesCa(facts, savedConnection(io.environment)?.caCert) &&
-      'save the connection on this workstation, with the management token',
-  ].filter((line) => line !== false);
+    units.length > 0 &&
+      `write to ${systemLayout('server').configDir} and /var/lib, and start ${units.join(' and ')} under systemd`,
+  ]
+    .filter(Boolean)
+    .join('\n    - ');
 }
 
-async function found({ machine, roles, flags, io }: Addition, name: string): Promise<void> {
-  await runSteppe(
-    machine,
-    { name, args: ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`] },
-    io,
-  );
-  await connectTo(machine, io);
+function foundingSteps(addition: Addition, name: string): readonly (Step | false)[] {
+  const { machine, roles, flags, io } = addition;
+  const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`];
+  const saved = savedConnection(io.environment);
+  return [
+    { text: describeSetup('found a new cluster', roles, addition), run: () => runSteppe(machine, { name, args }, io) },
+    !(sharesCa(machine.facts, saved?.caCert) && saved?.token !== '') && {
+      text: 'save the connection on this workstation, with the management token',
+      run: () => connectTo(machine, io),
+    },
+  ];
+}
+
+function joiningSteps(addition: Addition, name: string): readonly Step[] {
+  const { roles, via, io } = addition;
+  const at = via === undefined ? connectionOf({ flags: {}, io }).address : `https://${formatEndpoint(via)}`;
+  return [{ text: describeSetup(`join the cluster at ${at}`, roles, addition), run: () => join(addition, name) }];
 }
 
 async function join(addition: Addition, name: string): Promise<void> {
   const { roles, flags, machine } = addition;
   if (roles.isServer) await joinAs('server', name, addition);
   if (!roles.isClient) return;
-  const { server, client } = await readFacts(machine.shell);
+  const { server, client } =
+    flags['new-machine'] === true && !roles.isServer ? machine.facts : await readFacts(machine.shell);
   const beside = server && {
     name: client?.name ?? server.name,
     'http-port': client?.httpPort ?? server.httpPort + CLIENT_PORT_OFFSET,
+    'new-machine': false,
   };
+  // A further agent is reached as the first one is, and is no more open.
+  const inherited = client === undefined && server !== undefined ? placeOf(server) : {};
   const pool = client && { 'node-pool': client.nodePool };
-  await joinAs('client', name, { ...addition, flags: { ...pool, ...flags, ...beside } });
+  await joinAs('client', name, { ...addition, flags: { ...inherited, ...pool, ...flags, ...beside } });
 }
 
 async function joinAs(
   role: 'server' | 'client',
   name: string,
-  { machine, flags, client, io }: Addition,
+  { machine, flags, via, client, io }: Addition,
 ): Promise<void> {
   const pool = role === 'client' ? (flags['node-pool'] ?? '') : '';
   const body = { Role: role, NodePool: pool, TTL: '15m', Description: `steppe machine add ${machine.destination}` };
   const token = await withErrorPrefix('Error creating join token: ', () => client.post('/v1/join-tokens', {}, body));
   try {
-    const args = ['join', ...setupArguments(flags, role), token.Address, '-'];
+    const copy = flags['new-machine'] === true ? ['-new-machine'] : [];
+    const args = [
+      'join',
+      ...setupArguments(flags, role),
+      ...copy,
+      via === undefined ? token.Address : formatEndpoint(via),
+      '-',
+    ];
     await runSteppe(machine, { name, args, input: token.Token }, io);
   } finally {
     // It expires soon anyway.

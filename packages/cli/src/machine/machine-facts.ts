@@ -1,6 +1,7 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { layoutOf, SETTINGS, type Layout } from '@steppe/setup/internal';
 import * as v from 'valibot';
+import type { CliIo } from '../shared/cli-io.js';
 import type { RemoteShell } from './remote-shell.js';
 import { script } from './scripts.js';
 
@@ -44,6 +45,7 @@ export interface MachineFacts {
   readonly ca: string;
 }
 
+const FIRST_BOOT_SECONDS = 600;
 const RECORD = v.object({ settings: SETTINGS });
 
 /** Where `init` and `join` keep their files when root runs them. */
@@ -53,6 +55,18 @@ export const systemLayout = (role: Layout['role']): Layout => {
   const slashed = paths.map(([key, path]) => [key, typeof path === 'string' ? path.replaceAll('\\', '/') : path]);
   return Object.fromEntries(slashed) as Layout;
 };
+
+/** Waits for cloud-init on a machine without agents. @returns the machine as it is then */
+export async function afterFirstBoot<T extends { readonly shell: RemoteShell; readonly facts: MachineFacts }>(
+  machine: T,
+  io: Pick<CliIo, 'writeOut'>,
+): Promise<T> {
+  const { shell, facts } = machine;
+  if ((facts.server ?? facts.client) !== undefined) return machine;
+  const onLine = (line: string): void => io.writeOut(`${line}\n`);
+  await shell.run('wait for cloud-init', script('inspect', ['await_first_boot', FIRST_BOOT_SECONDS]), { onLine });
+  return { ...machine, facts: await readFacts(shell) };
+}
 
 export async function readFacts(shell: RemoteShell): Promise<MachineFacts> {
   const [server, client] = [systemLayout('server'), systemLayout('client')];

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { MachineFacts } from './machine-facts.js';
-import { missingPackages } from './requirements.js';
+import { findLackOfRoom, missingPackages } from './requirements.js';
 
 const lacking = (names: string, others: Partial<MachineFacts> = {}): MachineFacts =>
   ({
@@ -29,4 +29,17 @@ test('another distribution is accepted when it lacks nothing', () => {
 test('all that no package provides is named at once', () => {
   const facts = lacking('systemd', { glibc: '', kernel: 'Linux armv6l' });
   expect(() => missingPackages('a', facts, {})).toThrow(/armv6l\n.*glibc 2.28.*\n.*systemd/);
+});
+
+test('a server needs nft only to close its ports', () => {
+  expect(missingPackages('a', lacking('nft'), { firewall: true })).toEqual(['nftables']);
+  expect(missingPackages('a', lacking('nft'), { etcd: true })).toEqual([]);
+});
+
+test('programs need room on a file system that runs them', () => {
+  const causes = (names: string, freeBytes: number) =>
+    findLackOfRoom('a', lacking(names, { freeBytes })).map(({ cause }) => cause);
+  expect(causes('', 1e6)).toEqual([expect.stringContaining('a version needs')]);
+  expect(causes('programs-directory', 1e10)).toEqual([expect.stringContaining('noexec')]);
+  expect([...causes('', 1e10), ...causes('', Number.NaN)]).toEqual([]);
 });

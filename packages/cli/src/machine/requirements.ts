@@ -1,4 +1,6 @@
 import { compareVersionTexts } from '@steppe/domain/internal';
+import { PROGRAMS_DIR, type Problem } from '@steppe/setup/internal';
+import { formatBytes } from '@steppe/values/internal';
 import type { MachineFacts } from './machine-facts.js';
 
 const PLATFORMS: ReadonlyMap<string, string> = new Map([
@@ -6,9 +8,13 @@ const PLATFORMS: ReadonlyMap<string, string> = new Map([
   ['Linux aarch64', 'linux-arm64'],
 ]);
 const MIN_GLIBC = '2.28';
+/** Node.js, packed and unpacked, and Steppe. */
+const VERSION_BYTES = 256 * 2 ** 20;
+
+type Uses = { readonly [Use in 'etcd' | 'tasks' | 'firewall']?: boolean };
 
 /** What is needed, its package on Debian, its purpose, and which machines need it unless all do. */
-const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: string, only?: 'etcd' | 'tasks'])[] = [
+const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: string, only?: keyof Uses])[] = [
   ['tar', 'tar', 'to unpack Steppe'],
   ['gzip', 'gzip', 'to unpack Steppe'],
   ['flock', 'util-linux', 'to install Steppe'],
@@ -22,22 +28,31 @@ const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: s
   ['pivot_root', 'util-linux-extra', 'from util-linux, for the sandbox', 'tasks'],
   ['ip', 'iproute2', 'from iproute2, for the networks of tasks', 'tasks'],
   ['nft', 'nftables', 'from nftables, for the networks of tasks', 'tasks'],
+  ['nft', 'nftables', 'from nftables, for -close-ports', 'firewall'],
 ];
 
 /** As in the names of the archives of Node.js; empty if there are none. */
 export const platformOf = ({ kernel }: MachineFacts): string => PLATFORMS.get(kernel) ?? '';
 
+export const isOlderGlibc = ({ glibc }: MachineFacts, version: string): boolean =>
+  compareVersionTexts(glibc, version) < 0;
+
+/** Why a machine cannot hold a further version. */
+export function findLackOfRoom(destination: string, { lacks, freeBytes }: MachineFacts): readonly Problem[] {
+  const place = `The file system of ${PROGRAMS_DIR} on ${destination}`;
+  if (lacks.has('programs-directory'))
+    return [{ cause: `${place} is read-only, or has the option noexec.`, remedy: 'Mount another one at that path.' }];
+  const cause = `${place} has ${formatBytes(freeBytes)} free, and a version needs ${formatBytes(VERSION_BYTES)}.`;
+  return freeBytes < VERSION_BYTES ? [{ cause, remedy: 'Make room, or let the file system grow.' }] : [];
+}
+
 /** The Debian packages that a machine needs. @throws an `Error` that names all that cannot be installed */
-export function missingPackages(
-  destination: string,
-  facts: MachineFacts,
-  uses: { readonly etcd?: boolean; readonly tasks?: boolean },
-): readonly string[] {
-  const { lacks, glibc, kernel, system } = facts;
+export function missingPackages(destination: string, facts: MachineFacts, uses: Uses): readonly string[] {
+  const { lacks, kernel, system } = facts;
   const missing = REQUIREMENTS.filter(([name, , , only]) => lacks.has(name) && (only === undefined || uses[only]));
   const unfit = [
     ...(platformOf(facts) === '' ? [`Linux on x86-64 or arm64; it has ${kernel}`] : []),
-    ...(compareVersionTexts(glibc, MIN_GLIBC) < 0 ? [`glibc ${MIN_GLIBC} or newer, for the official Node.js`] : []),
+    ...(isOlderGlibc(facts, MIN_GLIBC) ? [`glibc ${MIN_GLIBC} or newer, for the official Node.js`] : []),
     ...(lacks.has('systemd') ? ['a running systemd'] : []),
   ];
   const all = [...unfit, ...(lacks.has('debian') ? missing.map(([name, , purpose]) => `${name}, ${purpose}`) : [])];

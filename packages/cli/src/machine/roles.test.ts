@@ -32,6 +32,7 @@ test.each([
   ['bare', 'other', { single: true }, '-single is for the first server'],
   ['bare', 'other', { 'rpc-port': 1 }, 'needs -server'],
   ['bare', 'none', { 'node-pool': 'gpu' }, '-node-pool is for a client'],
+  ['bare', 'none', { 'new-machine': true }, '-new-machine is for a machine that joins'],
 ] as const)('a %s machine with the connection %s and %j is refused', (machine, connection, flags, message) => {
   expect(() => chooseRoles(flags, MACHINES[machine], connection)).toThrow(message);
 });

@@ -1,4 +1,4 @@
-import { INIT_FLAGS } from '@steppe/setup/internal';
+import { INIT_FLAGS, JOIN_COMMAND } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { UsageError } from '../shared/command.js';
 import type { MachineFacts } from './machine-facts.js';
@@ -6,13 +6,18 @@ import type { MachineFacts } from './machine-facts.js';
 const DEFAULT_HTTP_PORT = 4646;
 const SERVER_FLAGS = ['rpc-port', 'serf-port', 'etcd-port', 'additional-dnsname', 'additional-ipaddress'] as const;
 const FOUNDER_FLAGS = ['region', 'single', 'certificate-ttl'] as const;
-const AGENT_FLAGS = ['name', 'datacenter', 'address', 'bind', 'http-port'] as const;
+const AGENT_FLAGS = ['name', 'datacenter', 'address', 'bind', 'outer-address', 'close-ports', 'http-port'] as const;
 const PASSED_ON = [...AGENT_FLAGS, ...SERVER_FLAGS, ...FOUNDER_FLAGS];
 
 export const ROLE_FLAGS = {
   name: INIT_FLAGS.name,
   datacenter: INIT_FLAGS.datacenter,
   bind: INIT_FLAGS.bind,
+  'outer-address': {
+    ...INIT_FLAGS['outer-address'],
+    usage: 'address at which hosts outside its network reach it; default the one that ssh dials',
+  },
+  'close-ports': INIT_FLAGS['close-ports'],
   'http-port': INIT_FLAGS['http-port'],
   'rpc-port': INIT_FLAGS['rpc-port'],
   'serf-port': INIT_FLAGS['serf-port'],
@@ -25,7 +30,7 @@ export const ROLE_FLAGS = {
   address: {
     ...INIT_FLAGS.address,
     usage:
-      'address at which other machines reach it; default that of the SSH connection for the first server, or else as for join',
+      'address at which other machines reach it; default that of the SSH connection for the first server, or else one that a server reaches',
   },
   server: { kind: 'bool', usage: 'make it a server' },
   client: { kind: 'bool', usage: 'run tasks on it, even if it is a server' },
@@ -33,10 +38,11 @@ export const ROLE_FLAGS = {
     kind: 'bool',
     usage: 'make it the first server of a cluster, although you are connected to another',
   },
+  'new-machine': JOIN_COMMAND.flags['new-machine'],
   'node-pool': { kind: 'string', value: 'node pool', usage: 'node pool of a client that joins' },
 } as const satisfies FlagTable;
 
-type Flags = FlagValues<typeof ROLE_FLAGS>;
+export type RoleFlags = FlagValues<typeof ROLE_FLAGS>;
 
 export interface Roles {
   readonly isFirst: boolean;
@@ -49,7 +55,7 @@ export interface Roles {
  * @param connection - `same` if the workstation is connected to the cluster that the machine is in
  */
 export function chooseRoles(
-  flags: Flags,
+  flags: RoleFlags,
   { server, client }: Pick<MachineFacts, 'server' | 'client'>,
   connection: 'none' | 'same' | 'other',
 ): Roles {
@@ -78,19 +84,26 @@ export function chooseRoles(
       'the first server, and you are connected to a cluster. -new-cluster founds another',
     );
   if (!isServer) refuseFlags(flags, SERVER_FLAGS, 'servers, so it needs -server');
+  if (isFirst) refuseFlags(flags, ['new-machine'], 'a machine that joins the cluster of your connection');
   if (isFirst || !isClient) refuseFlags(flags, ['node-pool'], 'a client that joins a cluster');
   return { isFirst, isServer, isClient };
 }
 
+/** The flags that give a further agent the addresses and closed ports of one that exists. Older programs know only some. */
+export const placeOf = (agent: NonNullable<MachineFacts['server']>): RoleFlags => ({
+  ...(agent.outerAddress !== '' && { address: agent.address, bind: agent.bind, 'outer-address': agent.outerAddress }),
+  ...(agent.closesPorts && { 'close-ports': true }),
+});
+
 /** The flags for `init` or `join`. */
-export const setupArguments = (flags: Flags, role: 'server' | 'client'): readonly string[] => [
+export const setupArguments = (flags: RoleFlags, role: 'server' | 'client'): readonly string[] => [
   '-systemd',
   ...(role === 'server' ? PASSED_ON : AGENT_FLAGS).flatMap((name) =>
     [flags[name] ?? []].flat().map((value) => `-${name}=${value}`),
   ),
 ];
 
-function refuseFlags(flags: Flags, names: readonly (keyof Flags)[], purpose: string): void {
+function refuseFlags(flags: RoleFlags, names: readonly (keyof RoleFlags)[], purpose: string): void {
   const given = names.find((name) => flags[name] !== undefined);
   if (given !== undefined) throw new UsageError(`-${given} is for ${purpose}`);
 }

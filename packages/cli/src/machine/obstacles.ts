@@ -1,0 +1,80 @@
+import { compareVersionTexts } from '@steppe/domain/internal';
+import {
+  invalidSettings,
+  newerEtcdRemedy,
+  OLDEST_ETCD,
+  settingsOf,
+  skewedClock,
+  type Problem,
+} from '@steppe/setup/internal';
+import type { MachineFacts } from './machine-facts.js';
+import { isOlderGlibc } from './requirements.js';
+import type { RoleFlags, Roles } from './roles.js';
+
+const GLIBC_OF_LMDB = '2.34';
+/** For a new machine, whose apt has no lists yet. */
+const ETCD_OF_RELEASE = new Map([
+  ['buster', '3.2.26'],
+  ['bullseye', '3.3.25'],
+  ['focal', '3.2.26'],
+  ['jammy', '3.3.25'],
+]);
+
+export interface Region {
+  /** Of its live servers, without the region, and of its ready nodes. */
+  readonly serverNames: readonly string[];
+  readonly nodeNames: readonly string[];
+  /** How far a server's clock is ahead of this workstation's; `NaN` if unknown. */
+  readonly aheadMs: number;
+}
+
+/** What `init` or `join` would refuse on a machine, found before anything is installed. @param region - the one that it joins */
+export function findObstacles(
+  facts: MachineFacts,
+  roles: Roles,
+  flags: RoleFlags,
+  region?: Region,
+): readonly Problem[] {
+  const isNewServer = roles.isServer && facts.server === undefined;
+  const storage = isNewServer ? findStorageObstacles(facts, roles, flags) : [];
+  if ((facts.server ?? facts.client) !== undefined) return storage;
+  const settings = settingsOf(flags, { name: facts.hostName, address: '127.0.0.1' });
+  const { name, httpPort, rpcPort, serfPort, etcdPort, isSingle } = settings;
+  const ofServer = { rpc: rpcPort, serf: serfPort, ...(!isSingle && { etcd: etcdPort }) };
+  const used = Object.entries({ http: httpPort, ...(roles.isServer && ofServer) })
+    .filter(([, port]) => facts.usedPorts.includes(port))
+    .map(([kind, port]) => ({
+      cause: `Port ${port} is in use.`,
+      remedy: `Choose another with -${kind}-port, or stop the program that \`ss -tlpn\` shows for it.`,
+    }));
+  const taken = [
+    ...(roles.isServer ? (region?.serverNames ?? []) : []),
+    ...(roles.isClient ? (region?.nodeNames ?? []) : []),
+  ];
+  const duplicate = {
+    cause: `The region already has a live machine with the name ${name}.`,
+    remedy: `Pass another as -name. If that machine is gone, run \`steppe machine remove ${name}\` first.`,
+  };
+  const skewMs = facts.aheadMs - (region?.aheadMs ?? Number.NaN);
+  // Both times are whole seconds.
+  const clock = Number.isNaN(skewMs)
+    ? []
+    : skewedClock({ sentMs: skewMs - 2_000, serverMs: 0, receivedMs: skewMs + 2_000 });
+  return [...storage, ...invalidSettings(settings), ...used, ...(taken.includes(name) ? [duplicate] : []), ...clock];
+}
+
+function findStorageObstacles(facts: MachineFacts, { isFirst }: Roles, { single }: RoleFlags): readonly Problem[] {
+  const { etcd, offeredEtcd, codename, glibc, kernel, lacks } = facts;
+  if (single === true) {
+    const cause = `With -single, a server stores its state in LMDB, which needs glibc ${GLIBC_OF_LMDB}, and the machine has ${glibc}.`;
+    const remedy = 'Leave out -single, so that it uses etcd, or choose a newer distribution, such as Debian 12.';
+    return isOlderGlibc(facts, GLIBC_OF_LMDB) ? [{ cause, remedy }] : [];
+  }
+  const version = lacks.has('etcd') ? offeredEtcd || ETCD_OF_RELEASE.get(codename) : etcd;
+  if (!version || compareVersionTexts(version, OLDEST_ETCD) >= 0) return [];
+  const cause = `${lacks.has('etcd') ? 'Its apt offers' : 'The machine has'} etcd ${version}, and a server needs ${OLDEST_ETCD} or newer.`;
+  const architecture = kernel.split(' ')[1] ?? '';
+  return [
+    { cause, remedy: newerEtcdRemedy({ architecture, isFirst: isFirst && !isOlderGlibc(facts, GLIBC_OF_LMDB) }) },
+  ];
+}
