@@ -1,4 +1,4 @@
-import { OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { CLOSED_PORTS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import {
   formatEndpoint,
   isWildcard,
@@ -70,7 +70,7 @@ export function serversOf(
 ): readonly Server[] {
   return members.flatMap(({ Name, Port, Tags }) => {
     const api = parseEndpoint(Tags?.['https_addr'] ?? '');
-    const ports = Tags?.['closed_ports'] === undefined ? [Number(Tags?.['port']), Port] : [];
+    const ports = Tags?.[CLOSED_PORTS_TAG] === undefined ? [Number(Tags?.['port']), Port] : [];
     const outer = parseEndpoint(Tags?.[OUTER_ADDRESS_TAG] ?? '', 1)?.host;
     return api === undefined ? [] : [{ name: Name, api, ports, outer }];
   });

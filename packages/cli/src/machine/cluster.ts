@@ -5,8 +5,7 @@ import { certificatesIn } from '@steppe/certificates/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
-import { savedConnection } from '@steppe/setup';
-import { isWildcard, rememberMachine } from '@steppe/setup/internal';
+import { isWildcard } from '@steppe/setup/internal';
 import { isPrivateAddress, joinHostPort, oneLine } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import * as v from 'valibot';
@@ -27,11 +26,6 @@ const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string
 export function sharesCa({ ca }: MachineFacts, file = ''): boolean {
   const trusted = onlyCertificates(ca);
   return file !== '' && certificatesIn(readFileSync(file, 'utf8')).some((each) => trusted.includes(String(each)));
-}
-
-/** Lists a machine in the saved connection, unless that is for another cluster. */
-export function remember({ destination, facts }: Machine, { environment }: CliIo): void {
-  if (sharesCa(facts, savedConnection(environment)?.caCert)) rememberMachine(destination, environment);
 }
 
 async function listLiveServers(client: ApiClient): Promise<Parameters<typeof serversOf>[0]> {

@@ -14,12 +14,12 @@ import {
   findNodeVersion,
   listOtherVersions,
   readRegion,
-  remember,
   sharesCa,
   warnOfMissingSandbox,
 } from './cluster.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
 import { afterFirstBoot, readFacts, systemLayout } from './machine-facts.js';
+import { recordMachine, rememberDestination } from './machine-records.js';
 import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan, type Step } from './machines.js';
 import { findObstacles } from './obstacles.js';
 import {
@@ -130,7 +130,8 @@ async function planAddition(
       if (release !== undefined) parts.push(...(await fetchParts(release, facts.versions, io)));
       await plan.apply();
       const after = await readFacts(machine.shell);
-      remember({ ...machine, facts: after }, io);
+      if (toCluster !== io) rememberDestination({ ...machine, facts: after }, io);
+      await recordMachine({ ...machine, facts: after }, { flags, io: toCluster });
       // The connection to a new cluster has only just been saved.
       if (after.client !== undefined)
         await warnOfMissingSandbox(createCommandClient({ flags: {}, io: toCluster }), after.client.name, io);

@@ -28,6 +28,7 @@ const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: s
   ['pivot_root', 'util-linux-extra', 'from util-linux, for the sandbox', 'tasks'],
   ['ip', 'iproute2', 'from iproute2, for the networks of tasks', 'tasks'],
   ['nft', 'nftables', 'from nftables, for the networks of tasks', 'tasks'],
+  ['ip', 'iproute2', 'from iproute2, for -close-ports', 'firewall'],
   ['nft', 'nftables', 'from nftables, for -close-ports', 'firewall'],
 ];
 
