@@ -14,7 +14,8 @@ import { formatEndpoint } from '../plan/endpoint.js';
 import { layoutOf, type Layout } from '../plan/layout.js';
 import type { Backup } from '../restore/backup.js';
 import { prepareRestore } from '../restore/prepare-restore.js';
-import { restoreBackup, RETURN_ADVICE } from '../restore/restore-backup.js';
+import { restoreBackup } from '../restore/restore-backup.js';
+import { returnAdvice } from '../restore/return-advice.js';
 import { repeatLostBootstrap } from '../steps/acl-bootstrap.js';
 import { foundRegion } from '../steps/found-region.js';
 import { ownApi, type Installation } from '../steps/installation.js';
@@ -71,9 +72,10 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
       host.print(`\nTo add a machine, run \`steppe join-token create ${roles}.`);
     } else {
       const commands = await joinCommands(installation, administration, flags);
+      const advice = backup ? `${await returnAdvice(administration)}\n` : '';
       // Last, so that an interrupted run is finished with the same output.
       finishFounding(layout);
-      host.print(`${commands}\n${backup ? `${RETURN_ADVICE}\n` : ''}${backupAdvice(installation)}`);
+      host.print(`${commands}\n${advice}${backupAdvice(installation)}`);
     }
     host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));
   });

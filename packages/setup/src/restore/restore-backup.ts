@@ -13,10 +13,6 @@ import type { Backup } from './backup.js';
 
 const RESTORE_TIMEOUT_MS = 30 * 60_000;
 
-export const RETURN_ADVICE = `
-Run the same commands on the region's other machines to bring them back. Clients keep their tasks and volumes.
-Stop old servers first, if any still run. Changes since the backup are lost, so repeat evictions and deletions of tokens.`;
-
 /** Restores the state into the running, new server, unless an earlier run has done that. @throws SETUP_FAILED */
 export async function restoreBackup(server: Installation, backup: Backup, host: SetupHost): Promise<void> {
   const { layout } = server;

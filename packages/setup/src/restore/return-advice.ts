@@ -39,6 +39,5 @@ ${names.length > 0 ? `These clients have not connected yet: ${names.join(', ')}.
 For 5 minutes (failover_heartbeat_ttl) they count as ready, and requests for their instances may hang. Then their tasks are replaced.
   - If a machine still exists, run the command for clients on it. It keeps its volumes, and its tasks if it is back in time.
   - If it is lost for good, remove it, so that its tasks are replaced at once. It cannot return with its volumes then:
-${[...removals, ...others].map((command) => `      ${command}`).join('\n')}
-`;
+${[...removals, ...others].map((command) => `      ${command}`).join('\n')}`;
 }
