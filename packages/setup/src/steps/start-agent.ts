@@ -59,13 +59,18 @@ export interface AgentStart extends StartFacts {
   readonly restart?: PlannedRestart | undefined;
 }
 
-/** Stops an agent that the command will start again. @throws SETUP_FAILED */
+/**
+ * Stops an agent that the command will start again.
+ * @param facts - `servers`: those that it will get, in case its own have moved
+ * @throws SETUP_FAILED
+ */
 export async function stopForRestart(
   installation: Installation,
-  { running }: Pick<StartFacts, 'running'>,
+  { running, servers = [] }: Pick<StartFacts, 'running'> & { readonly servers?: readonly string[] },
   host: SetupHost,
 ): Promise<PlannedRestart | undefined> {
-  const restart = running === undefined ? undefined : await announceUnlessCopy(installation, host);
+  const settings = { ...installation.settings, servers: [...installation.settings.servers, ...servers] };
+  const restart = running === undefined ? undefined : await announceUnlessCopy({ ...installation, settings }, host);
   await stopAgent(installation, host);
   return restart;
 }
