@@ -427,7 +427,7 @@ export const ROUTE_ROWS: readonly Row[] = [
   { method: 'PUT', path: '/v1/operator/backup/verified?created=x', status: 400, shows: 'Unix milliseconds' },
   { path: '/v1/steppe/machines', type: JSON_TYPE, shows: '[]' },
   { method: 'PUT', path: '/v1/steppe/machines', body: '{}', status: 400, shows: 'must be given, as full IDs' },
-  { method: 'DELETE', path: '/v1/steppe/machine/none', status: 200 },
+  { method: 'DELETE', path: '/v1/steppe/machine/none', shows: '' },
   { path: '/v1/steppe/apps', type: JSON_TYPE, shows: '[]' },
   { path: '/v1/steppe/ingress', type: JSON_TYPE, shows: '"Domains":[]' },
   { path: '/v1/steppe/ingress/routes', type: JSON_TYPE, shows: '"Apps":[]' },
