@@ -14,7 +14,8 @@ export interface NatFacts {
   readonly detour: Endpoint | undefined;
   /** The hosts of the servers, as they advertise them. */
   readonly innerHosts: readonly string[];
-  readonly hasClosedPorts: boolean;
+  /** Whether it cannot connect to ports that it needs, and has no outer addresses to try. */
+  readonly lacksRoute: boolean;
   /** Whether a server has answered at its inner address. */
   readonly isInside: boolean;
   /** The address from which it has seen this machine come; empty if that is unknown. */
@@ -31,7 +32,7 @@ export interface NatVerdict {
 export function judgeNat(facts: NatFacts): NatVerdict {
   const { role, settings, isAddressGiven, localAddresses, detour, isInside, source } = facts;
   const { address, bind, outerAddress } = settings;
-  if (facts.hasClosedPorts && !isInside && detour !== undefined)
+  if (facts.lacksRoute && !isInside && detour !== undefined)
     return { settings, problem: serversBehindNat(facts, detour) };
   // An address that is on no interface is an outer one already.
   if (!localAddresses.includes(address) || isLoopback(address)) return { settings };

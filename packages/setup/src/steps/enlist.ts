@@ -164,14 +164,14 @@ async function checkNetwork(
     localAddresses: host.interfaces().map(({ address }) => address),
     detour,
     innerHosts,
-    hasClosedPorts: closed.length > 0,
+    lacksRoute: closed.length > 0 && (role === 'server' || servers.some(({ outerRpc }) => outerRpc === undefined)),
     isInside: innerSource !== undefined,
     source: innerSource ?? (await fetchSourceAddress([api])) ?? '',
   });
   if (verdict.warning !== undefined) host.warn(verdict.warning);
   return {
     settings: { ...verdict.settings, servers: serversOf(role, { servers }) },
-    problems: [...closed, ...(verdict.problem === undefined ? [] : [verdict.problem])],
+    problems: verdict.problem === undefined ? closed : [verdict.problem],
   };
 }
 

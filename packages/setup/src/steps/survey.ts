@@ -143,7 +143,10 @@ async function checkListening({
   }
   const holdsPorts =
     running !== undefined && (earlier === undefined || bind === former || [bind, former].some(isWildcard));
-  return holdsPorts ? [] : checkPorts(layout, settings, earlier !== undefined);
+  // A client follows its interface by itself.
+  const mayHaveMoved =
+    running !== undefined && layout.role === 'client' && (await findAddressProblem(former)) !== undefined;
+  return holdsPorts || mayHaveMoved ? [] : checkPorts(layout, settings, earlier !== undefined);
 }
 
 async function checkPorts(layout: Layout, settings: Settings, isRepeat: boolean): Promise<readonly Problem[]> {
