@@ -3,6 +3,7 @@ import {
   issuingCaOf,
   readPem,
   type CertificateIssuer,
+  type ClosedPorts,
   type IssuedCertificate,
   type RenewalRequest,
 } from '@steppe/agent-core/internal';
@@ -35,6 +36,7 @@ interface EnrollmentDeps {
   readonly state: Pick<StateStore, 'catchUp' | 'snapshot' | 'isLoaded'>;
   readonly membership: Pick<Membership, 'members' | 'localKeys'>;
   readonly introductions: Pick<IntroductionTokens, 'mint'>;
+  readonly ports: Pick<ClosedPorts, 'admit'>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -93,6 +95,8 @@ export class Enrollment {
       ? this.#enrollServer(asked, authority)
       : this.#enrollNewNode(asked, token, from, authority));
     logger.info('issued a certificate to a joining machine', fields);
+    // Machines of earlier releases do not ask for that.
+    await this.#deps.ports.admit(from);
     const digest = (state.get(NODE_SECRETS, asked.nodeId) ?? state.get(FORMER_NODES, asked.nodeId))?.digest;
     return digest ? { ...enrolled, proof: regionProof(digest, asked.request, enrolled.ca) } : enrolled;
   }

@@ -1,4 +1,4 @@
-import { CertificateIssuer, Reloader } from '@steppe/agent-core/internal';
+import { CertificateIssuer, ClosedPorts, Reloader } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region';
 import { BootstrapRecord, IntroductionTokens, JoinTokens } from '@steppe/region/internal';
@@ -24,7 +24,14 @@ export const joinModule = new ContainerModule(({ bind }) => {
   provide(bind(Startable), { ...shared, leadership: Leadership, clock: Clock }, (deps) => new TokenPinning(deps));
   provide(
     bind(Enrollment),
-    { ...shared, state: StateStore, membership: Membership, introductions: IntroductionTokens, clock: Clock },
+    {
+      ...shared,
+      state: StateStore,
+      membership: Membership,
+      introductions: IntroductionTokens,
+      ports: ClosedPorts,
+      clock: Clock,
+    },
     ({ reloader, ...deps }) =>
       new Enrollment({ ...deps, logger: rateLimitedLogger(deps.logger, deps.clock), config: () => reloader.config }),
   );

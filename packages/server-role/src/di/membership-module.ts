@@ -1,4 +1,4 @@
-import { OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { CLOSED_PORTS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
@@ -47,6 +47,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
             ...(config.tls.http ? { httpsAddress: addresses.http } : {}),
           }),
           ...(config.advertise.outer ? { [OUTER_ADDRESS_TAG]: config.advertise.outer } : {}),
+          ...(config.closePorts === true ? { [CLOSED_PORTS_TAG]: '1' } : {}),
         }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,

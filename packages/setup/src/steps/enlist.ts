@@ -5,7 +5,7 @@ import { printable } from '../cluster/agent-api.js';
 import { enroll, type Admission } from '../cluster/enroll.js';
 import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
-import { findUnreachablePorts } from '../cluster/reachability.js';
+import { findUnreachablePorts, requestAdmission } from '../cluster/reachability.js';
 import { isAdvertised, reachedServers } from '../cluster/server-routes.js';
 import { fetchSourceAddress } from '../cluster/source-address.js';
 import type { JoinFlags } from '../commands/flags.js';
@@ -97,6 +97,7 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
     },
   );
   if (enrollment.ofServer?.isSingleServer === true) throw refusal(...problems, SINGLE_SERVER);
+  await requestAdmission(enrollment, key);
   const { fixed } = enrollment;
   if (fixed.datacenter !== '' && fixed.datacenter !== (flags.datacenter ?? fixed.datacenter)) {
     problems.push({ cause: `The token is for the datacenter ${fixed.datacenter}.`, remedy: 'Leave out -datacenter.' });

@@ -5,6 +5,7 @@ import { dirname } from 'node:path';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { findEtcdSupervisors } from '../machine/background.js';
+import { checkClosing } from '../machine/closed-ports.js';
 import { isPresent, isWritable } from '../machine/files.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import { findAddressProblem, listenError } from '../machine/ports.js';
@@ -61,6 +62,7 @@ export async function surveyMachine(subject: Subject, host: SetupHost): Promise<
       ? [...changedFlags(flags, settings, layout.config), ...invalidAddresses(flags)]
       : [...invalidSettings(settings), ...findForeignFiles(layout)]),
     ...unwritableDirectories(layout),
+    ...(await checkClosing(settings, host)),
     ...(running === undefined && !wantsSystemd ? checkDirectoryTrust(layout.dataDir, host) : []),
     ...(await checkListening({ ...subject, settings, running })),
     ...(etcd.problem === undefined ? [] : [etcd.problem]),
