@@ -11,6 +11,7 @@ import { fetchJoinStatus, type StatusReply } from '../cluster/join-status.js';
 import { failure } from '../errors.js';
 import { awaitRejoin } from '../leave/ask-agent.js';
 import { readBackgroundPid, reloadBackground, startBackground, stopBackground } from '../machine/background.js';
+import { requireClosedPorts } from '../machine/closed-ports.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import {
@@ -31,6 +32,7 @@ import { readAgentData } from './agent-data.js';
 import { announceRestart, reportLosses } from './announce-restart.js';
 import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
+import { prepareClosing } from './prepare-closing.js';
 import { stopAgent } from './local-agents.js';
 import { replaceOtherVersion, requireOwnVersion } from './replace-version.js';
 
@@ -93,6 +95,7 @@ export async function startAgent(installation: Installation, facts: AgentStart, 
       : announceUnlessCopy(installation, host));
   }
   await updateUnits(layout, upgrade !== undefined, host);
+  await prepareClosing(installation, facts, host);
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
   const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
   if (runner === 'other' && facts.hasNewCertificate)
@@ -115,6 +118,7 @@ export async function startAgent(installation: Installation, facts: AgentStart, 
   // A unit may start another program, and an agent that was still starting has not told its version yet.
   if (wantsSystemd || running !== undefined) await requireOwnVersion(installation, runner, host);
   await awaitRejoin(installation, host);
+  await requireClosedPorts(installation, host);
   const status = layout.role === 'server' ? answerIn(await fetchStatus(installation, facts.witness, host)) : undefined;
   if (facts.needsState === true && status?.hasLostState === true) throw failure(LOST_STATE);
   const version = facts.upgrade === undefined ? '' : `, with version ${host.version}`;
