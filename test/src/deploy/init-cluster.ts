@@ -42,6 +42,8 @@ interface LoadOptions {
   readonly ca?: string;
   /** Reports each success as `ok`, and pauses after it. */
   readonly isOnlyStatus?: boolean;
+  /** The host that sends the requests; default: the workstation, which private ports do not admit. */
+  readonly from?: string;
 }
 
 /** Machines that are set up with `steppe init` and `steppe join`, and a workstation with a management token. */
@@ -99,12 +101,12 @@ export class InitCluster {
   async countAnswers(
     target: string,
     work: () => Promise<void>,
-    { ca = '/run/shared/ca.pem', isOnlyStatus = false }: LoadOptions = {},
+    { ca = '/run/shared/ca.pem', isOnlyStatus = false, from = 'workstation' }: LoadOptions = {},
   ): Promise<ReadonlyMap<string, number>> {
     const directory = writeFiles(createTempDirectory(), { 'load.mjs': LOAD });
     const environment = `NODE_EXTRA_CA_CERTS=${ca} TOKEN=$(cat /run/shared/management.token) ONLY_STATUS=${isOnlyStatus ? 1 : ''}`;
     const load = this.reader.on(
-      'workstation',
+      from,
       `env ${environment} node ${directory}/load.mjs ${directory} '${target}' https://${this.#lastServer}:4646`,
     );
     try {

@@ -42,18 +42,20 @@ export function testFirstDay(cluster: IngressCluster): void {
 
   test('sends requests only to healthy instances, and answers 503 without one', async () => {
     const [first = '', second = ''] = await cluster.listInstances('shop');
-    await cluster.run(`curl -s ${first}/status/500`);
+    await cluster.callInstance(`${first}/status/500`);
     await cluster.untilVisit('shop/port/[1-4]', new RegExp(`^(?:${second.split(':')[1]}(?: 200)?){4}$`));
-    await cluster.run(`curl -s ${second}/status/500`);
+    await cluster.callInstance(`${second}/status/500`);
     await cluster.untilVisit('shop', / 503$/);
-    await cluster.run(`curl -s ${first}/status/200 ${second}/status/200`);
+    for (const each of [first, second]) await cluster.callInstance(`${each}/status/200`);
     await eventually(async () => expect(new Set((await cluster.visit('shop/port/[1-4]')).split(' 200')).size).toBe(2));
   });
 
   test('has a private address for the app, which only nodes can use', async () => {
     await cluster.untilVisit('shop/call/shop.default.app.nomad:4680', /^two$/);
     const host = `-H 'Host: shop.default.app.nomad'`;
-    expect(await cluster.run(`curl -s ${host} 10.0.0.21:4680`)).toBe('Forbidden');
+    expect(await cluster.reader.on('server-1', `curl -s ${host} 10.0.0.21:4680`)).toBe('Forbidden');
+    for (const target of ['10.0.0.21:4680', ...(await cluster.listInstances('shop')).slice(0, 1)])
+      expect(await cluster.reader.refused('workstation', `curl -sS -m 1 ${target}`)).toContain('(28)');
     expect(await cluster.visit('shop', host)).toMatch(/ 404$/);
   });
 }

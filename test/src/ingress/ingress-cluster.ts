@@ -55,6 +55,11 @@ export class IngressCluster extends InitCluster {
     return this.reader.on('workstation', line);
   }
 
+  /** Calls an instance from a machine of the region, because its port is private. */
+  callInstance(target: string): Promise<string> {
+    return this.reader.on('server-1', `env curl -sSf -m 100 http://${target}`);
+  }
+
   /** Lets names below example.com lead to an address, for visitors and for Pebble. */
   async point(address: string, ...names: readonly string[]): Promise<void> {
     await this.run(`sed -i '1i ${address} ${names.map((name) => `${name}.example.com`).join(' ')}' /etc/hosts`);

@@ -161,7 +161,9 @@ skipUnless(
     const certificate = await cluster.readCertificate('shop');
     const [instance] = await cluster.listInstances('shop');
     const move = async () => expect(await steppe('ingress enable -node=client-2')).toContain('client-2 (10.0.0.22)');
-    expect(await cluster.underLoad(PRIVATE.replace('shop', `http://${instance}`), move)).toEqual(['two']);
+    expect(await cluster.underLoad(PRIVATE.replace('shop', `http://${instance}`), move, { from: 'server-1' })).toEqual([
+      'two',
+    ]);
     expect(await cluster.readCertificate('shop', '10.0.0.22')).toBe(certificate);
     expect(await steppe('job inspect -namespace=steppe-ingress steppe-ingress')).toMatch(
       /trustedIPs=10\.0\.0\.0\/29[^]*"MemoryMB": 700/,

@@ -30,7 +30,7 @@ test('the status has every part, with its last run', async () => {
   const text = await status(shop);
   for (const line of [
     'Release = 0 serves',
-    'Addresses = https://shop.example.com, http://192.0.2.7:8080',
+    'Addresses = https://shop.example.com\nInstances = http://192.0.2.7:8080',
     'Pre-deploy Step = failed',
     'web 2 2 0\nmail 0 1 -',
     'sums @daily 0 failed',

@@ -19,7 +19,7 @@ test('each part is ready before the next needs it, and a repetition changes noth
       `/v1/upload/${GetterSource.split(/::|\//)[1]}/renew`,
     );
   expect(out).toContain(
-    'Version 0 is deployed. shop is running at:\n  https://shop.example.com\n  http://192.0.2.7:8080\n',
+    "Version 0 is deployed. shop is running at:\n  https://shop.example.com\n  http://192.0.2.7:8080 (only from the region's machines)\n",
   );
   expect(requests.find(({ path }) => path === '/v1/service/shop')?.query).toEqual({ healthy: 'true' });
   expect(out + error + JSON.stringify(requests.filter(({ path }) => !path.startsWith('/v1/var/')))).not.toContain(

@@ -2,7 +2,7 @@ import { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, PRIVATE_PORTS_ATTRIBUTE } from
 import { SystemClock, type Clock } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 import { networkInterfaces } from 'node:os';
-import { runProgram, type RunProgram } from '../host/run-program.js';
+import { runProgram } from '../host/run-program.js';
 import { readLinks } from '../networks/links.js';
 import { filterProblem } from '../networks/private/filter-problem.js';
 import { machineAddress } from '../networks/private/machine-address.js';
@@ -13,7 +13,6 @@ const INTERVAL_MS = 10_000;
 /** Whether the node enforces private ports, and the addresses from which it may connect to those of other nodes. */
 export class PrivatePortsFingerprinter implements Fingerprinter {
   readonly name = 'private_ports';
-  readonly #run: RunProgram = runProgram;
   readonly #clock: Clock;
   /** The interfaces as they were when the addresses were last listed. */
   #seen = '';
@@ -23,28 +22,28 @@ export class PrivatePortsFingerprinter implements Fingerprinter {
   }
 
   async fingerprint(): Promise<Fingerprint> {
-    const [problem = 'true', addresses] = await Promise.all([filterProblem(this.#run), this.#listAddresses()]);
-    return { attributes: { [PRIVATE_PORTS_ATTRIBUTE]: problem, [ADDRESSES_ATTRIBUTE]: addresses } };
+    const [problem = 'true', { attributes }] = await Promise.all([filterProblem(runProgram), this.#listAddresses()]);
+    return { attributes: { [PRIVATE_PORTS_ATTRIBUTE]: problem, ...attributes } };
   }
 
   /** IPv6 addresses and tunnels often appear after the agent has started, and temporary addresses change daily. */
   follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const round = async (): Promise<void> => {
-      if (JSON.stringify(readAddresses()) !== this.#seen)
-        found({ attributes: { [ADDRESSES_ATTRIBUTE]: await this.#listAddresses() } });
+      if (JSON.stringify(readAddresses()) !== this.#seen) found(await this.#listAddresses());
     };
     const options = { task: 'list the addresses of the node', intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, round };
     return new Duty(options, { clock: this.#clock }).runUntil(signal);
   }
 
   /** Many nodes have the same addresses on their bridges. The node's main address is known even if it is on one. */
-  async #listAddresses(): Promise<string> {
+  async #listAddresses(): Promise<Fingerprint> {
     const all = readAddresses();
     this.#seen = JSON.stringify(all);
-    const links = await readLinks(this.#run).catch(() => []);
+    const links = await readLinks(runProgram).catch(() => []);
     const bridges = new Set(links.filter(({ kind }) => kind === 'bridge').map(({ name }) => name));
     const addresses = all.filter(({ device }) => !bridges.has(device)).map(({ address }) => address);
-    return addresses.slice(0, MAX_NODE_ADDRESSES).join();
+    if (addresses.length === 0) return { attributes: {}, removed: [ADDRESSES_ATTRIBUTE] };
+    return { attributes: { [ADDRESSES_ATTRIBUTE]: addresses.slice(0, MAX_NODE_ADDRESSES).join() } };
   }
 }
 

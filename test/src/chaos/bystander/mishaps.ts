@@ -130,7 +130,7 @@ export class WatchedApp {
   }
 
   async tell(addresses: readonly string[], path: string): Promise<void> {
-    for (const address of addresses) await this.cluster.run(`env curl -sSf -m 100 http://${address}/${path}`);
+    for (const address of addresses) await this.cluster.callInstance(`${address}/${path}`);
   }
 
   untilServing(count: number): Promise<void> {

@@ -1,0 +1,47 @@
+import { expect, test } from '@jest/globals';
+import { replying, Shop } from '../testing/shop.js';
+
+const DOMAIN = { domain: 'shop.example.com' };
+const isPrivate = (shop: Shop): boolean => shop.group().Meta?.['steppe_private_ports'] === 'http';
+
+test.each([
+  [DOMAIN, [], true],
+  [{ ...DOMAIN, privatePort: false }, [], false],
+  [{}, ['default'], true],
+  [{}, ['other'], false],
+  [{ port: 8080 }, ['default'], false],
+])('a new app with %j, while the ingress serves %j, has a private port: %s', async (settings, Namespaces, expected) => {
+  const shop = await Shop.create(settings);
+  const status = await shop.api.get('/v1/steppe/ingress', {});
+  shop.intercept['GET /v1/steppe/ingress'] = replying({ ...status, HasController: true, Namespaces });
+  const { out } = await shop.succeed('deploy');
+  expect([isPrivate(shop), out.includes("(only from the region's machines)")]).toEqual([expected, expected]);
+});
+
+test('an existing app keeps its open port until it is told otherwise', async () => {
+  const shop = await Shop.deployed();
+  expect((await shop.configure(DOMAIN).succeed('deploy')).error).toContain('past the ingress; -private-port changes');
+  expect([isPrivate(shop), (await shop.succeed('deploy')).changes]).toEqual([false, []]);
+  expect((await shop.succeed('deploy -private-port')).out).toContain('privatePort changes from false to true');
+  // Command lines of 0.5.0 drop the setting from the specification, and copy the job.
+  const { settings, ...spec } = (await shop.record()).Releases[0]!.Spec!;
+  await shop.forge({ ...spec, settings: { ...(settings as object), privatePort: undefined } });
+  await shop.write({ 'server.js': '// 2' }).succeed('deploy');
+  expect(isPrivate(shop)).toBe(true);
+  expect((await shop.succeed('app status')).out).toMatch(/Addresses += https:\S+\nInstances += http:\S+ \(only from/);
+  await shop.succeed('deploy -private-port=false');
+  expect(isPrivate(shop)).toBe(false);
+});
+
+test.each([
+  ['its agent does not run as root', 'its agent does not run as root'],
+  [undefined, 'its agent is older than 0.6.0'],
+])('a node with the attribute %j gets a warning, and no promise', async (attribute, text) => {
+  const shop = await Shop.create(DOMAIN);
+  await shop.node.register({ 'nomad.private_ports': attribute });
+  for (const line of ['deploy', 'app status']) {
+    const { out, error } = await shop.succeed(line);
+    expect(error).toMatch(new RegExp(`open to everybody who reaches the node \\S+: ${text}`));
+    expect(out).not.toContain('only from');
+  }
+});

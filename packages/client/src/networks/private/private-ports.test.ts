@@ -1,0 +1,107 @@
+import { expect, test } from '@jest/globals';
+import type { AssignedAllocation } from '@steppe/domain';
+import { INGRESS_JOB, type AddressChanges } from '@steppe/domain/internal';
+import { abortable } from '@steppe/runtime/internal';
+import { createTempDirectory, deferCleanup, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
+import { join } from 'node:path';
+import type { FilteredPorts } from './filter-table.js';
+import { PrivatePorts } from './private-ports.js';
+
+const FRESH = { isRestored: false, signal: new AbortController().signal };
+const INGRESS = { namespace: INGRESS_JOB.namespace, jobId: INGRESS_JOB.id };
+
+const allocation = (id: string, hostIp: string, labels: string, fields = {}): AssignedAllocation =>
+  ({
+    allocation: {
+      id,
+      ...fields,
+      allocatedResources: { tasks: {}, shared: { ports: [{ label: 'a', value: 443, hostIp }] } },
+    },
+    job: { meta: { steppe_private_ports: labels }, taskGroups: [] },
+  }) as never;
+const OWN = allocation('own', '10.0.0.1', 'a');
+
+/** Servers are named after how they answer. */
+function read(server: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
+  if (server === 'earlier') return Promise.reject(new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown'));
+  if (server === 'down') return Promise.reject(new Error('refused'));
+  const whole = { version: '1', isWhole: true, added: ['10.0.0.9'], removed: [] };
+  return abortable(version === '' ? whole : new Promise<never>(() => undefined), signal);
+}
+
+interface Scene {
+  readonly servers?: readonly string[];
+  readonly others?: readonly AssignedAllocation[];
+  readonly hosts?: readonly string[];
+  readonly ssh?: readonly number[];
+  readonly file?: string;
+}
+
+async function startNode({ servers = ['present'], others = [], hosts = [], ssh = [], file }: Scene = {}) {
+  const node = { table: undefined as FilteredPorts | undefined, live: [OWN, ...others] };
+  const ports = new PrivatePorts({
+    filter: {
+      apply: async (table) => void (node.table = table),
+      remove: async () => (node.table = undefined),
+      stop: async () => undefined,
+      sshPorts: async () => new Set(ssh),
+    },
+    file,
+    live: () => node.live,
+    readSockets: async () => hosts.map((host) => ({ host, port: 443 })),
+    servers: () => servers,
+    read,
+    clock: new SimClock(),
+    logger: new RecordingLogger(),
+  });
+  deferCleanup(() => void ports.stop());
+  await ports.load();
+  return Object.assign(node, { ports });
+}
+
+test('a port is closed before its claim resolves, and opens with its release', async () => {
+  const node = await startNode({ servers: ['down', 'earlier', 'present'] });
+  await node.ports.claim(OWN, FRESH);
+  expect(node.table).toEqual({ tcp: [443], udp: [443], admitted: ['10.0.0.9'], except: [] });
+  await node.ports.release('own');
+  expect(node.table).toBeUndefined();
+});
+
+test.each<[string, Scene]>([
+  ['SSH', { ssh: [443] }],
+  ['another program', { hosts: ['::'] }],
+  ['another program', { hosts: ['10.0.0.1'] }],
+  ['another allocation', { others: [allocation('other', '10.0.0.1', '')] }],
+  ['another allocation', { others: [allocation('other', '10.0.0.2', '', INGRESS)] }],
+])('the port of %s cannot be claimed', async (user, scene) => {
+  const node = await startNode(scene);
+  await expect(node.ports.claim(OWN, FRESH)).rejects.toThrow(`port 443 (a) cannot be private, because ${user}`);
+  expect(node.table).toBeUndefined();
+});
+
+test('the same number stays open on the addresses of others, but nobody opens it on its own', async () => {
+  const node = await startNode({ hosts: ['10.0.0.2'] });
+  await node.ports.claim(OWN, FRESH);
+  const later = [allocation('beside', '10.0.0.3', ''), allocation('colliding', '10.0.0.1', '')];
+  node.live.push(...later);
+  for (const each of later) node.ports.changed(each);
+  await eventually(() => expect(node.table?.except?.map(({ address }) => address)).toEqual(['10.0.0.2', '10.0.0.3']));
+});
+
+test('the stored addresses outlast an outage of the servers, but not their downgrade', async () => {
+  const file = join(createTempDirectory(), 'record.json');
+  await (await startNode({ file })).ports.claim(OWN, FRESH);
+  const alone = await startNode({ file, servers: ['down', 'earlier'], hosts: ['::'] });
+  await alone.ports.claim(OWN, { ...FRESH, isRestored: true });
+  expect(alone.table?.admitted).toEqual(['10.0.0.9']);
+  const downgraded = await startNode({ file, servers: ['earlier'] });
+  await downgraded.ports.claim(OWN, { ...FRESH, isRestored: true });
+  await eventually(() => expect([downgraded.ports.lacksAddresses, downgraded.table]).toEqual([true, undefined]));
+});
+
+test('an allocation starts with open ports under servers of 0.5.0', async () => {
+  const node = await startNode({ servers: ['earlier'] });
+  await node.ports.claim(OWN, FRESH);
+  expect([node.ports.lacksAddresses, node.table]).toEqual([true, undefined]);
+});
