@@ -1,6 +1,8 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { readDrainWarnings, unlessMissing } from '@steppe/api/internal';
 import { isSshDestination } from '@steppe/domain/internal';
+import { SystemClock } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
 import { savedConnection } from '@steppe/setup';
 import { forgetMachine, preferServer } from '@steppe/setup/internal';
 import { errorMessage, goQuote } from '@steppe/values';
@@ -18,18 +20,15 @@ import {
   resolveDestination,
   type Workstation,
 } from './destinations.js';
-import { addressesOf, agentsOf, isSameMachine, isUp, readInventory, type RegionMachine } from './inventory.js';
+import { addressesOf, agentsOf, isUp, readInventory, type RegionMachine } from './inventory.js';
 import { machineTable } from './machine-list.js';
-import { planOf, runPlan, SSH_FLAGS, withMachines, type Machine, type Plan, type Step } from './machines.js';
-import { checkQuorum, listLosses } from './removal-rules.js';
+import { planOf, runPlan, SSH_FLAGS, withMachines, type Plan, type Step } from './machines.js';
+import { checkAccess, checkQuorum, listLosses, type Access } from './removal-rules.js';
 import { removalSteps } from './removal-steps.js';
 
 interface Context extends Workstation {
   readonly client: ApiClient;
 }
-
-/** A root shell on the machine, or why there is none. */
-type Access = Machine | string;
 
 const SHORT_ID = 8;
 const ERASE = '`steppe leave -force -delete-data`';
@@ -48,7 +47,8 @@ export const machineRemove = defineCommand({
       await requireManagement(client);
       return readInventory({ flags: {}, io });
     });
-    const { target, destination } = await findMachine(given, inventory, context);
+    const { target: listed, destination } = await findMachine(given, inventory, context);
+    const target = await checkConnection(listed, client);
     const warnings = target.server === undefined ? [] : checkQuorum(target.server, inventory);
     // The first value of an option counts, so the user's own comes first.
     const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? 30 : 5}`;
@@ -100,10 +100,21 @@ async function findMachine(
   return { target, destination };
 }
 
-function checkAccess(machine: Machine, target: RegionMachine): Access {
-  const { destination, facts } = machine;
-  if (!isSameMachine(target, facts)) return `${destination} does not have its agents.`;
-  return facts.current === '' ? `Steppe was installed on ${destination} by other means.` : machine;
+/** A lost node is ready until its heartbeat is due, and cannot be drained. One whose server has gone reconnects in seconds. */
+async function checkConnection(target: RegionMachine, client: ApiClient): Promise<RegionMachine> {
+  const node = target.client;
+  if (node === undefined || !isUp(node) || node.state === 'initializing') return target;
+  const silent = new Error('the node is connected to no server');
+  const backoff = { baseMs: 1_000, maxMs: 2_000 };
+  try {
+    await retry({ clock: new SystemClock(), backoff, maxAttempts: 4 }, async () => {
+      if ((await client.get('/v1/join/status/{id}', { id: node.id })).Problem !== '') throw silent;
+    });
+    return target;
+  } catch (error) {
+    if (error !== silent) throw error;
+    return { ...target, client: { ...node, state: 'down' } };
+  }
 }
 
 async function planRemoval(

@@ -1,7 +1,22 @@
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { isUp, type RegionMachine, type Server } from './inventory.js';
+import { isSameMachine, isUp, type RegionMachine, type Server } from './inventory.js';
+import type { Machine } from './machines.js';
+
+/** A root shell on the machine, or why there is none. */
+export type Access = Machine | string;
+
+export function checkAccess(machine: Machine, target: RegionMachine): Access {
+  const { destination, facts } = machine;
+  const ids = ['', facts.serverId, facts.nodeId];
+  // `leave` stops whichever agent has the role there, so it must not be a successor.
+  const hasOther =
+    (facts.serverId !== '' && !ids.includes(target.server?.id ?? '')) ||
+    (facts.nodeId !== '' && !ids.includes(target.client?.id ?? ''));
+  if (hasOther || !isSameMachine(target, facts)) return `${destination} does not have its agents.`;
+  return facts.current === '' ? `Steppe was installed on ${destination} by other means.` : machine;
+}
 
 const namesOf = (servers: readonly Server[]): string => servers.map(({ name }) => name).join(', ');
 

@@ -37,6 +37,14 @@ describe('the member guard of a server', () => {
     expect(memberGuard({ ...OPTIONS, embedded: false })(second)).toBeUndefined();
   });
 
+  test('rejects a removed server that returns, but not the news that it has failed', () => {
+    const guard = memberGuard({ ...OPTIONS, embedded: false, removed: new Set(['gone']) });
+    const tags = { ...server('north'), id: 'gone' };
+    expect(guard(member('birch.north', tags))).toContain('was removed from the region');
+    expect(guard(member('birch.north', tags, 'failed'))).toBeUndefined();
+    expect(guard(member('birch.north', { ...tags, id: 'new' }))).toBeUndefined();
+  });
+
   test('accepts Nomad servers of any region, and ignores servers that left or failed', () => {
     const guard = memberGuard(OPTIONS);
     expect(guard(member('nomad.north', server('north', '1.11.0')))).toBeUndefined();

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { printable } from '../cluster/agent-api.js';
 import { forgetConnection } from '../connection/save-connection.js';
 import { failure } from '../errors.js';
+import { openPorts } from '../machine/closed-ports.js';
 import { isPresent } from '../machine/files.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import { removeUnits } from '../machine/systemd.js';
@@ -50,7 +51,7 @@ export async function findCsiMounts(
 /** Removes what a stopped agent has added to the system, except its files. @returns what was kept */
 export async function uninstall(agent: Installation, host: SetupHost & NodeCleanup): Promise<readonly string[]> {
   const { layout } = agent;
-  const units = await removeUnits(layout, host);
+  const units = [...(await removeUnits(layout, host)), ...(await openPorts(agent, host))];
   const config = readConfig(agent, host);
   if (layout.role === 'server' || config === undefined) return units;
   const { client, dataDir } = config;
