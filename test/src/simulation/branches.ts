@@ -1,4 +1,5 @@
-import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Node } from '@steppe/domain';
+import { RESTART_NOTICE } from '@steppe/domain/internal';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
@@ -64,6 +65,10 @@ const OF_ATTACHMENTS: Signs<CsiAttachmentRow> = [
   ],
 ];
 
+const OF_NODES: Signs<Node> = [
+  ['slow restart awaited', (node) => node.status === 'initializing' && node.statusDescription === RESTART_NOTICE],
+];
+
 const OF_DELETIONS: Readonly<Record<string, string>> = {
   [JOBS.name]: 'job deleted',
   [NODES.name]: 'node deleted',
@@ -83,7 +88,9 @@ export const HINDERED = 'decided again after an unwritten plan';
 
 /** Rare paths through the servers. A batch of seeds that misses one says nothing about it. */
 export const BRANCHES: readonly string[] = [
-  ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS, ...OF_ATTACHMENTS].map(([branch]) => branch),
+  ...[...OF_ALLOCATIONS, ...OF_DEPLOYMENTS, ...OF_EVALUATIONS, ...OF_ATTACHMENTS, ...OF_NODES].map(
+    ([branch]) => branch,
+  ),
   ...Object.values(OF_DELETIONS),
   VOLUME_CLAIMED,
   PLAN_REJECTED,
@@ -101,6 +108,7 @@ export function branchesOf({ op, table, key }: Mutation, state: StateSnapshot): 
   if (op === 'delete') return [OF_DELETIONS[table] ?? []].flat();
   if (table === VOLUME_CLAIMS.name) return [VOLUME_CLAIMED];
   if (table === ALLOCATIONS.name) return shown(OF_ALLOCATIONS, state.get(ALLOCATIONS, key));
+  if (table === NODES.name) return shown(OF_NODES, state.get(NODES, key));
   if (table === DEPLOYMENTS.name) return shown(OF_DEPLOYMENTS, state.get(DEPLOYMENTS, key));
   if (table === CSI_ATTACHMENTS.name) return shown(OF_ATTACHMENTS, state.get(CSI_ATTACHMENTS, key));
   return table === EVALUATIONS.name ? shown(OF_EVALUATIONS, state.get(EVALUATIONS, key)) : [];

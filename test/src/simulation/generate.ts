@@ -7,6 +7,7 @@ import { withIngress } from './ingress-inputs.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
 import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
+import { withAgentRestarts } from './restart-inputs.js';
 import { SCENES, type Scene } from './scenes.js';
 import { withBursts } from './burst-inputs.js';
 import { withWaitingGroup } from './waiting-group-inputs.js';
@@ -65,6 +66,7 @@ export const FEATURES = [
   'waiting-group',
   'bursts',
   'app',
+  'agent-restarts',
   'safeguards',
 ];
 
@@ -100,6 +102,7 @@ const ADDITIONS = [
   { feature: 'waiting-group', divisor: 13, remainder: 5, add: withWaitingGroup },
   { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
   { feature: 'app', divisor: 19, remainder: 15, add: withApp },
+  { feature: 'agent-restarts', divisor: 23, remainder: 9, add: withAgentRestarts },
   {
     feature: 'safeguards',
     divisor: 5,

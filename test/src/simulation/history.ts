@@ -72,6 +72,8 @@ const STEP = v.variant('do', [
     keepsSystem: v.exactOptional(v.boolean()),
   }),
   v.strictObject({ do: v.picklist(['enable', 'disable', 'purge-node', 'disconnect', 'reconnect', 'lie']), node: NAME }),
+  // The agent announces a restart and stops. `reconnect` starts the next one.
+  v.strictObject({ do: v.literal('restart-agent'), node: NAME }),
 ]);
 
 export type Step = v.InferOutput<typeof STEP>;

@@ -27,6 +27,8 @@ export class ModelNode {
   readonly mounts: ModelMounts;
   isConnected = true;
   connectionChangedAtMs = 0;
+  /** Until when the leader has promised to wait for the agent; 0 once that is back. */
+  awaitedUntilMs = 0;
   readonly #network: Network;
   readonly #credentials: NodeCredentials;
   readonly #unreported = new Set<ModelTask>();
@@ -56,6 +58,7 @@ export class ModelNode {
     const { clock, polling } = this.#network.time;
     this.connectionChangedAtMs = clock.now();
     polling.runFor(2 * MINUTE);
+    if (this.isConnected) this.awaitedUntilMs = 0;
     if (this.#server === undefined) {
       this.#selfStop ??= clock.setTimer(MINUTE, () => this.#stopDisconnected());
       return;
@@ -66,6 +69,19 @@ export class ModelNode {
     this.stateChanged();
     this.#scheduleReport();
     for (const task of this.tasks.values()) if (task.restart === 'queued') void this.restart(task);
+  }
+
+  /** Announces a restart of the agent, and stops it whatever the answer. */
+  async stopForRestart(): Promise<void> {
+    const { clock, polling } = this.#network.time;
+    const askedAtMs = clock.now();
+    const asked = this.#call((server) => server.get(NodeRegistry).announceRestart(this.#credentials));
+    this.isConnected = false;
+    this.#mustRegister = true;
+    this.connectionChanged();
+    polling.runFor(7 * MINUTE);
+    const grant = await asked;
+    if (grant !== undefined && !this.isConnected) this.awaitedUntilMs = askedAtMs + grant.waitMs;
   }
 
   stateChanged(): void {

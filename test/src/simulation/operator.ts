@@ -249,6 +249,8 @@ export class Operator {
           const volume = decodeVolume({ Name: CERTIFICATES, Namespace: INGRESS, NodeID: step.node });
           return server.get(HostVolumes).create(volume, new AbortController());
         });
+      case 'restart-agent':
+        return void node?.stopForRestart();
       case 'lie':
         return node?.lie();
       case 'purge-node':

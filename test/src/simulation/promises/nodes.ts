@@ -14,6 +14,9 @@ import { checkStartedFirst } from './successors.js';
 export function checkNodeChange(view: View, old: Node, node: Node): void {
   const { state, ledger, region } = view;
   const present = allocationsOn(state, node.id).filter((each) => !hasEnded(each));
+  const isGivenUp = old.status !== node.status && (node.status === 'down' || node.status === 'disconnected');
+  const { awaitedUntilMs = 0 } = region.nodes.get(node.id) ?? {};
+  expectThat(!isGivenUp || region.nowMs >= awaitedUntilMs, 'a planned restart costs no allocation', node.id);
   if (old.status === 'ready' && node.status !== 'ready' && node.status !== 'initializing') {
     const { isConnected = false, connectionChangedAtMs = 0 } = region.nodes.get(node.id) ?? {};
     const sinceMs = region.nowMs - connectionChangedAtMs;

@@ -1,5 +1,6 @@
 // Nothing waits without a reason. These promises hold whenever the servers have written nothing for some seconds.
 import type { Allocation, Deployment, Node } from '@steppe/domain';
+import { RESTART_NOTICE } from '@steppe/domain/internal';
 import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { dueLaunchMs, isOnEveryNode } from '../job-file.js';
@@ -74,6 +75,8 @@ function checkNode(view: View, node: Node, pastMs: number): void {
   const graceMs = MINUTE + (region.failedWriteAtMs > connectionChangedAtMs - MINUTE ? 40 * SECOND : 0);
   const isSilent = !isConnected && connectionChangedAtMs < pastMs - graceMs && region.electedAtMs < pastMs - 7 * MINUTE;
   expectThat(!isSilent || node.status !== 'ready', 'a silent node is noticed', node.id);
+  const isOverdue = isSilent && connectionChangedAtMs < pastMs - graceMs - 5 * MINUTE;
+  expectThat(!isOverdue || !node.statusDescription.includes(RESTART_NOTICE), 'the wait for a restart ends', node.id);
   const present = allocationsOn(state, node.id).filter((each) => !hasEnded(each));
   // The leader polls for this, which an idle simulation does only twice an hour.
   const mayReturn = present.some((each) => isLive(each) && windowEndMs(view, each) > pastMs - 35 * MINUTE);
