@@ -54,6 +54,8 @@ interface Addition {
   readonly flags: RoleFlags;
   readonly via?: Endpoint | undefined;
   readonly client: ApiClient;
+  /** Whether the client reaches the cluster only through the machine. */
+  readonly isTunneled: boolean;
   readonly io: CliIo;
 }
 
@@ -96,7 +98,7 @@ async function planAddition(
   const relation = sharesCa(facts, connectionOf(source).caCert) ? 'same' : 'other';
   const roles = chooseRoles(flags, facts, isConnected ? relation : 'none');
   const client = createCommandClient({ flags: {}, io: toCluster });
-  const asked = { machine, roles, flags, client, io };
+  const asked = { machine, roles, flags, client, isTunneled: toCluster !== io, io };
   const etcd = roles.isServer && facts.server === undefined && flags.single !== true;
   const packages = missingPackages(destination, facts, {
     etcd,
@@ -130,7 +132,7 @@ async function planAddition(
       if (release !== undefined) parts.push(...(await fetchParts(release, facts.versions, io)));
       await plan.apply();
       const after = await readFacts(machine.shell);
-      if (toCluster !== io) rememberDestination({ ...machine, facts: after }, io);
+      if (asked.isTunneled) rememberDestination({ ...machine, facts: after }, io);
       await recordMachine({ ...machine, facts: after }, { flags, io: toCluster });
       // The connection to a new cluster has only just been saved.
       if (after.client !== undefined)
@@ -211,12 +213,14 @@ function describeSetup(action: string, roles: Roles, { machine: { facts }, flags
 }
 
 function foundingSteps(addition: Addition, name: string): readonly (Step | false)[] {
-  const { machine, roles, flags, io } = addition;
+  const { machine, roles, flags, isTunneled, io } = addition;
   const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`];
   const saved = savedConnection(io.environment);
+  const isSaved = sharesCa(machine.facts, saved?.caCert) && saved?.token !== '';
+  const mayOpenWay = isTunneled && (flags['outer-address'] ?? flags.bind) !== undefined;
   return [
     { text: describeSetup('found a new cluster', roles, addition), run: () => runSteppe(machine, { name, args }, io) },
-    !(sharesCa(machine.facts, saved?.caCert) && saved?.token !== '') && {
+    (!isSaved || mayOpenWay) && {
       text: 'save the connection on this workstation, with the management token',
       run: () => connectTo(machine, io),
     },
