@@ -63,6 +63,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'an agent listens on its addresses and ports, and announces its names and what it advertises',
   ),
   network(
+    'advertise',
+    'outer',
+    'a server and a node publish their outer address, and a server answers at one that its machine has',
+  ),
+  network(
     '',
     'bind_addr client.enabled client.server_join.retry_join',
     'a worker finds its servers through server_join',

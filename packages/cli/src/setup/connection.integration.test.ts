@@ -76,6 +76,42 @@ test('a read continues at another server, which replaces one that has left', asy
   expect(savedConnection(environment)).toMatchObject({ address: second.url, servers: [second.url], token: 'secret' });
 });
 
+test('behind NAT, commands fail over to an outer address, and then stay with that kind', async () => {
+  // Nothing listens at the inner addresses.
+  const inner = ['https://127.0.0.1:1', 'https://127.0.0.1:2'] as const;
+  const outer = new Map<string, string>();
+  const startServer = async (address: string): Promise<MockServer> => {
+    const server = await MockServer.start(
+      (_, response) =>
+        response
+          .setHeader('X-Steppe-Servers', [...outer.keys()].join(' '))
+          .setHeader('X-Steppe-Outer-Servers', Array.from(outer, (pair) => pair.join('=')).join(' '))
+          .end('"leader"'),
+      { tls: await identityOf('server') },
+    );
+    outer.set(address, server.url);
+    return server;
+  };
+  const [first, second] = [await startServer(inner[0]), await startServer(inner[1])];
+  const { client, environment } = connect(first.url);
+  await client.get('/v1/jobs');
+  const saved = savedConnection(environment);
+  expect(saved).toMatchObject({ address: first.url, servers: inner, outerServers: Object.fromEntries(outer) });
+
+  // An export from a server names an inner address.
+  const io = {
+    environment: { STEPPE_CONNECTION: JSON.stringify({ ...saved, ...CREDENTIALS, address: inner[0] }) },
+    writeError: jest.fn(),
+  };
+  await createCommandClient({ flags: {}, io }).get('/v1/jobs');
+  expect(io.writeError).not.toHaveBeenCalled();
+
+  await first.close();
+  outer.delete(inner[0]);
+  await createCommandClient({ flags: {}, io: { environment } }).get('/v1/jobs');
+  expect(savedConnection(environment)).toMatchObject({ address: second.url, servers: [inner[1]] });
+});
+
 test('a write that may have been applied is not repeated', async () => {
   const second = await startAgent('server');
   const { client } = connect((await startAgent('server', { crashes: true, peers: second.url })).url);

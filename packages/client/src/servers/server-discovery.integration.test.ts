@@ -123,3 +123,34 @@ describe('a running client', () => {
     expect(link.calls.slice(before).map(({ server }) => server)).not.toContain(A);
   });
 });
+
+describe('servers with two addresses', () => {
+  const OUTER = { [A]: '192.0.2.1:4647', [B]: '192.0.2.2:4647', [C]: '192.0.2.3:4647' };
+
+  async function startBehindNat(seed: string, reachable: readonly string[]) {
+    const started = await start([seed], [seed]);
+    const change = async (servers: readonly string[], alive: readonly string[]): Promise<readonly string[]> => {
+      started.setAlive(alive);
+      started.link.reply = { ...started.link.reply, servers, outerServers: OUTER };
+      await started.wait();
+      return started.client.servers().toSorted();
+    };
+    return { servers: await change([A, B], reachable), change };
+  }
+
+  test('a client outside uses the outer ones, also of a replacement and after a restart', async () => {
+    const { servers, change } = await startBehindNat(OUTER[A], Object.values(OUTER));
+    expect(servers).toEqual([OUTER[A], OUTER[B]]);
+    expect(await change([B, C], [OUTER[B], OUTER[C]])).toEqual([OUTER[B], OUTER[C]]);
+    await stop();
+    expect((await start([OUTER[A]], [OUTER[C]])).client.servers()).toEqual([OUTER[C]]);
+  });
+
+  test('a client prefers the inner ones for as long as they answer', async () => {
+    const all = [A, B, ...Object.values(OUTER)];
+    const { servers, change } = await startBehindNat(OUTER[A], all);
+    expect(servers).toEqual([A, B]);
+    expect(await change([A, B], Object.values(OUTER))).toEqual([OUTER[A], OUTER[B]]);
+    expect(await change([A, B], all)).toEqual([A, B]);
+  });
+});

@@ -83,3 +83,18 @@ test('addresses may be in brackets', () => {
 test.each(['[fd00::1]:4646', '10.0.0.1:4646', '[fd00::1'])('no agent could listen on %s, so it is refused', (text) => {
   expect(() => server(`bind_addr = "${text}"`)).toThrow('is not an address without a port');
 });
+
+describe('the outer address', () => {
+  test.each([
+    ['gets the API too if the machine has it', 'bind_addr = "10.1.2.3"', '203.0.113.9', '10.1.2.3 203.0.113.9'],
+    ['is not bound behind NAT', 'bind_addr = "10.1.2.3"', '192.0.2.1', '10.1.2.3'],
+    ['is not bound twice', '', '203.0.113.9', '0.0.0.0'],
+    ['does not widen addresses.http', 'addresses { http = "10.1.2.3" }', '203.0.113.9', '10.1.2.3'],
+  ])('%s', (_, text, outer, http) => {
+    expect(server(`${text}\nadvertise { outer = "${outer}" }`).addresses.http).toBe(http);
+  });
+
+  test.each(['example.com', '192.0.2.1:4646', '0.0.0.0'])('cannot be %s', (outer) => {
+    expect(() => server(`advertise { outer = "${outer}" }`)).toThrow('advertise.outer');
+  });
+});

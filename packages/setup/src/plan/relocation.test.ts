@@ -28,3 +28,18 @@ test("a move changes only the agent's own addresses", () => {
   const to = relocated(SETTINGS, { address: OTHER }, NETWORK);
   expect(reconfigured(text(OLD), { role: 'server', from: SETTINGS, to, obsoleteServers: [] })).toBe(text(OTHER));
 });
+
+test('a repeated run changes the outer address and close_ports in both directions', () => {
+  const change = (text: string, from: typeof SETTINGS, to: typeof SETTINGS): string =>
+    reconfigured(text, { role: 'server', from, to, obsoleteServers: [] });
+  const closed = relocated(SETTINGS, { 'outer-address': OUTER, 'close-ports': true }, { ...NETWORK, canBind: true });
+  const text = change('', SETTINGS, closed);
+  expect(text).toMatch(/outer = "192.0.2.1"[^]*close_ports = true/);
+  expect(change(text, closed, SETTINGS)).toMatch(/outer = ""[^]*close_ports = false/);
+});
+
+test('a machine that advertises its outer address goes on with the new one', () => {
+  const settings = { ...SETTINGS, address: OUTER, outerAddress: OUTER };
+  const moved = relocated(settings, { 'outer-address': '192.0.2.2' }, NETWORK);
+  expect(moved).toMatchObject({ address: '192.0.2.2', bind: NEW, device: 'eth0' });
+});

@@ -232,3 +232,11 @@ skipUnless(
     if (agent.kill()) await once(agent, 'exit');
   }
 });
+
+test('a server that joins again gets its new outer address into its certificate', async () => {
+  const cluster = await startCluster(oldCa);
+  const { layout } = await joinAs('server', cluster);
+  await joinAs('server', cluster, { 'outer-address': '192.0.2.9' });
+  expect(namesIn(read(layout.certificate)).addresses).toContain('192.0.2.9');
+  expect(read(layout.config)).toContain('outer = "192.0.2.9"');
+});

@@ -35,6 +35,11 @@ export const AGENT_SECTIONS: readonly Section[] = [
       'advertise.http': ['HTTP address to announce, with an optional port.', 'the first of `addresses.http`'],
       'advertise.rpc': ['RPC address to announce, with an optional port.', '`addresses.rpc`'],
       'advertise.serf': ['Gossip address to announce, with an optional port.', '`addresses.serf`'],
+      'advertise.outer': [
+        "The [IP address at which hosts outside the machine's network reach it](../operating/setup.md#inner-and-outer-addresses), with the same ports. If the machine has it, a server's API and RPC listen there too, unless `addresses` sets them.",
+        'none',
+      ],
+      close_ports: "Closes the agent's [ports](ports.md) to hosts that do not need them, with nftables.",
       'ports.http': 'Port of the HTTP API.',
       'ports.rpc': 'Port for RPC between agents.',
       'ports.serf': 'Port for gossip between servers, TCP and UDP.',
