@@ -32,7 +32,7 @@ describe('the advertised address', () => {
   test('each listener has its own defaults', () => {
     const { addresses, advertise } = server('bind_addr = "192.0.2.7"\naddresses { rpc = "192.0.2.9" }');
     expect(addresses).toEqual({ http: '192.0.2.7', rpc: '192.0.2.9', serf: '192.0.2.7' });
-    expect(advertise).toEqual({ http: '192.0.2.7:4646', rpc: '192.0.2.9:4647', serf: '192.0.2.7:4648' });
+    expect(advertise).toEqual({ outer: '', http: '192.0.2.7:4646', rpc: '192.0.2.9:4647', serf: '192.0.2.7:4648' });
   });
 
   test.each([

@@ -1,8 +1,14 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { JOB_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
-import { certificatePath, INGRESS_JOB, ISSUED_PREFIX, OWN_PREFIX } from '@steppe/domain/internal';
+import { ALLOCATION_WIRE, JOB_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import {
+  certificatePath,
+  INGRESS_JOB,
+  ISSUED_PREFIX,
+  OUTER_ADDRESS_ATTRIBUTE,
+  OWN_PREFIX,
+} from '@steppe/domain/internal';
 import { RegionFixture } from '@steppe/region/testing';
-import { JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state';
+import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state';
 import { APPS } from '@steppe/state/internal';
 import { IngressShapes } from './ingress-shapes.js';
 
@@ -74,6 +80,21 @@ test('a namespace is encoded again only after its own changes, and those of its 
   expect(encoded().Services[0]).toBe(before);
   await region.state.transact((tx) => tx.delete(NODES, 'n1'));
   expect(routes()).toMatchObject({ Services: [{ Instances: [{ Health: 'unreachable' }] }, { Name: 'other' }] });
+});
+
+test('an instance gets the outer address of its node when the node of the ingress moves to another network', async () => {
+  const attributes = { 'unique.network.ip-address': '192.0.2.1', [OUTER_ADDRESS_ATTRIBUTE]: '198.51.100.1' };
+  await region.addNode('n1', { attributes });
+  await region.addNode('n2');
+  const ingress = { id: 'i', namespace: INGRESS_JOB.namespace, jobId: INGRESS_JOB.id, nodeId: 'n2' };
+  await region.state.transact((tx) =>
+    tx.put(ALLOCATIONS, { ...ALLOCATION_WIRE.empty, ...ingress, jobModifyIndex: 0, clientStatus: 'running' }),
+  );
+  await run('a', 'web', [rule('web')]);
+  expect(routes()).toMatchObject({ Services: [{ Instances: [{ Address: '192.0.2.1' }] }] });
+  await region.addNode('n2', { httpAddress: '203.0.113.2:4646' });
+  expect(routes()).toMatchObject({ Services: [{ Instances: [{ Address: '198.51.100.1' }] }] });
+  expect(shapes.encodeRoutes(() => true, true)).toMatchObject({ NodeAddresses: ['198.51.100.1'] });
 });
 
 test('an app gets a domain when its owner in another namespace is gone', async () => {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { reconfigured } from './reconfiguration.js';
 import { relocated } from './relocation.js';
-import { DEFAULT_SETTINGS } from './settings.js';
+import { DEFAULT_SETTINGS, type Settings } from './settings.js';
 
 const [OLD, NEW, OTHER, OUTER] = ['10.0.0.1', '10.0.0.2', '10.1.0.1', '192.0.2.1'] as const;
 const SETTINGS = { ...DEFAULT_SETTINGS, address: OLD, bind: OLD, device: 'eth0' };
@@ -30,7 +30,7 @@ test("a move changes only the agent's own addresses", () => {
 });
 
 test('a repeated run changes the outer address and close_ports in both directions', () => {
-  const change = (text: string, from: typeof SETTINGS, to: typeof SETTINGS): string =>
+  const change = (text: string, from: Settings, to: Settings): string =>
     reconfigured(text, { role: 'server', from, to, obsoleteServers: [] });
   const closed = relocated(SETTINGS, { 'outer-address': OUTER, 'close-ports': true }, { ...NETWORK, canBind: true });
   const text = change('', SETTINGS, closed);

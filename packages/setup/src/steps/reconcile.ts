@@ -61,7 +61,9 @@ export async function reconcile(
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));
   if (repair.isStuck) host.print(`Restarting the ${earlier.layout.role}, because the region does not see it.`);
-  const restart = repair.needsRestart ? await stopForRestart(earlier, survey, host) : undefined;
+  const restart = repair.needsRestart
+    ? await stopForRestart(earlier, { ...survey, servers: repair.settings.servers }, host)
+    : undefined;
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
     const aside = moveAside(data.directory, host.clock.now());
