@@ -79,7 +79,8 @@ skipUnless(
 
   test('are restored when another program deletes the rules', async () => {
     await reader.on('server-2', 'nft flush ruleset');
-    await eventually(async () => expect(await reachable('outsider', '12/4647')).toEqual([]));
+    await eventually(() => reader.on('server-2', 'nft list tables', 'table inet steppe-agent-4646'));
+    expect(await reachable('outsider', '12/4647')).toEqual([]);
   });
 
   test('admit a client and a server with new addresses', async () => {
@@ -101,14 +102,21 @@ skipUnless(
     await reader.on('server-1', NODES, '203.0.113.22 ready');
   });
 
+  test('tell an evicted client why they refuse it', async () => {
+    await reader.on('server-1', `steppe node evict $(steppe node status -t '{{ range . }}{{ .ID }}{{ end }}')`);
+    await powerCycle('client', moveTo(23));
+    expect(await reader.refused('client', 'steppe start')).toContain('evicted');
+    expect(await reachable('client', '12/4647', '13/4647', '14/4647')).toEqual([]);
+  });
+
   test('are reported if the agent cannot enforce them, and can be opened again', async () => {
     const dropIn = '/etc/systemd/system/steppe.service.d';
     await reader.on('server-3', `rm -r ${dropIn}; systemctl stop steppe; nft flush ruleset; systemctl boot`);
     await eventually(async () => expect(await findings()).toContain('the agent cannot enforce close_ports'));
     await reader.on('server-3', 'steppe start');
     expect(await reachable('outsider', '13/4647')).toEqual([]);
-    await reader.on('server-3 and client', `steppe start -close-ports=false; test ! -e ${dropIn}`);
-    expect(await reachable('outsider', '13/4647', '22/4646')).toHaveLength(2);
+    await reader.on('server-3', `steppe start -close-ports=false; test ! -e ${dropIn}`);
+    expect(await reachable('outsider', '13/4647')).toEqual(['13/4647']);
     await reader.on('server-2', 'steppe leave -uninstall');
     expect(await reader.on('server-2', `nft list tables; test ! -e ${dropIn}`)).toBe('');
   });

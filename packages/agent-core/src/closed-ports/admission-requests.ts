@@ -1,11 +1,14 @@
 import { namesServer, proveMembership } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { ADMISSION_PATH } from '@steppe/domain/internal';
 import type { RpcTls } from '@steppe/rpc';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LRUCache, reservedName } from '@steppe/values/internal';
 import type { PeerCertificate } from 'node:tls';
+import * as v from 'valibot';
 import { hostOf } from '../certificates/certificate-issuer.js';
 import { likelyPorts } from '../certificates/server-source.js';
 import type { RpcCertificates } from '../rpc/rpc-certificates.js';
@@ -19,14 +22,17 @@ interface AdmissionRequestsDeps {
 
 interface Attempt {
   readonly nextMs: number;
-  readonly refusal?: string | undefined;
+  readonly answer: boolean | string;
 }
 
 const TIMEOUT_MS = 5_000;
-/** A server that answers and still cannot be reached has another problem, such as too much load. */
+/** A server that answers and still cannot be reached has another problem. */
 const PAUSE_MS = { unanswered: 2_000, answered: 10_000 };
+/** The server may be down, and the caller has others to try. */
+const WAIT_MS = 1_500;
 const MAX_HOSTS = 1_000;
 const MAX_REPLY_BYTES = 4_096;
+const ADMITTED = v.object({ ClosesPorts: v.literal(true) });
 
 /**
  * Asks servers that this agent cannot reach to admit its address, in case they have `close_ports`. Every agent with TLS
@@ -52,27 +58,29 @@ export class AdmissionRequests implements Startable {
   }
 
   /**
-   * Starts a request, unless the last one is recent.
+   * Sends a request, unless the last one is recent. Waits only briefly for the answer, and never rejects.
    * @param address - of any port of the server
    * @param httpPort - of the server, if that is known
-   * @returns why the server has refused the last request, if it has
+   * @returns whether closed ports have just admitted this agent, or else why the server has last refused that
    */
-  ask(address: string, httpPort?: number): string | undefined {
+  async ask(address: string, httpPort?: number): Promise<boolean | string> {
     const { config, certificates, clock } = this.#deps;
     const tls = certificates.current;
-    if (tls === undefined || !config.tls.http || this.#stopping.signal.aborted) return undefined;
+    if (tls === undefined || !config.tls.http || this.#stopping.signal.aborted) return false;
     const host = hostOf(address);
-    const ports = httpPort === undefined ? likelyPorts(config.ports) : [httpPort];
-    return ports
-      .map((port) => {
-        const key = `${host} ${port}`;
-        const { nextMs = Number.NEGATIVE_INFINITY, refusal } = this.#attempts.get(key) ?? {};
-        if (clock.monotonic() < nextMs) return refusal;
-        this.#attempts.set(key, { nextMs: Number.POSITIVE_INFINITY, refusal });
-        void this.#request({ host, port }, tls).then((attempt) => this.#attempts.set(key, attempt));
-        return refusal;
-      })
-      .find((refusal) => refusal !== undefined);
+    const askAt = async (port: number): Promise<boolean | string> => {
+      const key = `${host} ${port}`;
+      const last = this.#attempts.get(key);
+      const refusal = typeof last?.answer === 'string' && last.answer;
+      if (last !== undefined && clock.monotonic() < last.nextMs) return refusal;
+      this.#attempts.set(key, { nextMs: Number.POSITIVE_INFINITY, answer: refusal });
+      const attempt = await this.#request({ host, port }, tls);
+      this.#attempts.set(key, attempt);
+      return attempt.answer;
+    };
+    const answers = Promise.all((httpPort === undefined ? likelyPorts(config.ports) : [httpPort]).map(askAt));
+    const deadline = { clock, timeoutMs: WAIT_MS, signals: [this.#stopping.signal] };
+    return (await raceDeadline(deadline, () => answers).catch(() => [])).find(Boolean) ?? false;
   }
 
   async #request(server: { readonly host: string; readonly port: number }, own: RpcTls): Promise<Attempt> {
@@ -87,11 +95,12 @@ export class AdmissionRequests implements Startable {
         { clock, timeoutMs: TIMEOUT_MS, signals: [this.#stopping.signal], maxBytes: MAX_REPLY_BYTES },
       );
       logger.debug('asked a server to admit this address', { ...server, status: reply.status });
-      const refusal = reply.status === 403 ? reply.body.toString().trim() : undefined;
-      return { nextMs: clock.monotonic() + PAUSE_MS.answered, refusal };
+      const text = reply.body.toString().trim();
+      const answer = reply.status === 403 ? text : tryDecodeJson(ADMITTED, text) !== undefined;
+      return { nextMs: clock.monotonic() + PAUSE_MS.answered, answer };
     } catch (error) {
       logger.debug('failed to ask a server to admit this address', { ...server, error: errorMessage(error) });
-      return { nextMs: clock.monotonic() + PAUSE_MS.unanswered };
+      return { nextMs: clock.monotonic() + PAUSE_MS.unanswered, answer: false };
     }
   }
 }

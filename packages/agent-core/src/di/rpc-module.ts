@@ -60,7 +60,7 @@ export const rpcModule = new ContainerModule(({ bind }) => {
     bind(RpcClientOptions),
     { config: AgentConfig, admission: AdmissionRequests },
     ({ config: { rpc }, admission }) => ({
-      onUnreachable: (address: string) => admission.ask(address),
+      onRefused: (address: string) => admission.ask(address),
       dialTimeoutMs: rpc.dialTimeoutMs,
       keepAliveIntervalMs: rpc.keepAliveIntervalMs,
       keepAliveTimeoutMs: rpc.connectionWriteTimeoutMs,

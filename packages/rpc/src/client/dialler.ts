@@ -20,7 +20,6 @@ const OTHER_PORTS: Readonly<Record<string, string>> = { '4646': 'the HTTP API', 
 export interface DiallerOptions {
   /** Timeout for connecting, including the handshake, in milliseconds. Nomad's `rpc.dial_timeout`. */
   readonly dialTimeoutMs: number;
-  readonly onUnreachable?: ((address: string) => string | undefined) | undefined;
 }
 
 export interface DiallerDeps {
@@ -105,8 +104,7 @@ export class Dialler {
     const refused = refusalOf(error);
     if (refused === undefined) {
       const reason = codeOf(error) === 'ECONNREFUSED' ? 'connect: connection refused' : errorMessage(error);
-      const known = this.#isClosed ? undefined : this.#options.onUnreachable?.(address);
-      const message = `dial tcp ${address}: ${reason}${known === undefined ? advice : ` (${known})`}`;
+      const message = `dial tcp ${address}: ${reason}${advice}`;
       return rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, message, error);
     }
     const { reason } = refused;

@@ -16,7 +16,7 @@ import type { RpcMethod, RpcStream } from '../method/rpc-method.js';
 import { DEFAULT_SESSION_OPTIONS, type ResolvedSessionOptions, type RpcSessionOptions } from '../options.js';
 import { CallMeter } from '../session/call-meter.js';
 import { CallSession, type RpcCallOptions, type RpcStreamCallOptions } from '../session/call-session.js';
-import { Dialler } from './dialler.js';
+import { Dialler, type Connection, type DialOptions } from './dialler.js';
 
 /**
  * Delays after failed dials to one address, in milliseconds. They are short, so that a recovered server is soon used
@@ -32,8 +32,11 @@ export interface RpcClientOptions extends RpcSessionOptions {
   readonly defaultTimeoutMs?: number;
   /** Timeout for connecting and authenticating, in milliseconds. Default: 10,000. Nomad's `rpc.dial_timeout`. */
   readonly dialTimeoutMs?: number;
-  /** Called when no connection to an address can be opened. @returns a known reason for that, which the error then names */
-  readonly onUnreachable?: (address: string) => string | undefined;
+  /**
+   * Called when an address refuses a connection, as closed ports do. Must not reject.
+   * @returns true to dial once more, or a known reason for the refusal, which the error then names
+   */
+  readonly onRefused?: (address: string) => Promise<boolean | string>;
 }
 
 export interface RpcClientDeps {
@@ -106,6 +109,7 @@ export class Http2RpcClient implements RpcClient, Startable {
   readonly #deps: RpcClientDeps;
   readonly #meter: CallMeter;
   readonly #dialler: Dialler;
+  readonly #onRefused: RpcClientOptions['onRefused'];
   readonly #targets = new Map<string, Target>();
   /** All open sessions, including those that accept no more calls. */
   readonly #sessions = new Set<CallSession>();
@@ -115,14 +119,15 @@ export class Http2RpcClient implements RpcClient, Startable {
     const {
       defaultTimeoutMs = DEFAULT_TIMEOUT_MS,
       dialTimeoutMs = DEFAULT_DIAL_TIMEOUT_MS,
-      onUnreachable,
+      onRefused,
       ...session
     } = options;
+    this.#onRefused = onRefused;
     this.#session = { ...DEFAULT_SESSION_OPTIONS, ...session };
     this.#defaultTimeoutMs = defaultTimeoutMs;
     this.#deps = deps;
     this.#meter = new CallMeter('dialler', deps);
-    this.#dialler = new Dialler({ dialTimeoutMs, onUnreachable }, { ...deps, meter: this.#meter });
+    this.#dialler = new Dialler({ dialTimeoutMs }, { ...deps, meter: this.#meter });
   }
 
   async start(): Promise<void> {
@@ -212,7 +217,7 @@ export class Http2RpcClient implements RpcClient, Startable {
     const { clock } = this.#deps;
     try {
       const authorities = authoritiesOf(this.#deps.security.tls?.());
-      const { socket, peer } = await this.#dialler.dial({
+      const { socket, peer } = await this.#connect({
         address,
         direction: 'forward',
         ...(region === undefined ? {} : { region }),
@@ -240,6 +245,20 @@ export class Http2RpcClient implements RpcClient, Startable {
     } catch (error) {
       target.failure = { error: error as RpcError, untilMs: clock.monotonic() + target.backoff.next() };
       throw error;
+    }
+  }
+
+  async #connect(options: DialOptions): Promise<Connection> {
+    const { address } = options;
+    try {
+      return await this.#dialler.dial(options);
+    } catch (error) {
+      const { message, cause } = error as Error;
+      const isRefused = (cause as NodeJS.ErrnoException | undefined)?.code === 'ECONNREFUSED';
+      const answer = isRefused ? await this.#onRefused?.(address) : undefined;
+      if (answer === true) return this.#dialler.dial(options);
+      if (typeof answer !== 'string') throw error;
+      throw rpcError({ code: 'RPC_UNREACHABLE', address, wasSent: false }, `${message} (${answer})`, cause);
     }
   }
 

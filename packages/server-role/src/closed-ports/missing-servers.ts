@@ -37,13 +37,13 @@ export class MissingServers extends DutyService {
     const { seeds, urlsFile = '', requests, membership } = this.#deps;
     const members = membership.members();
     for (const { status, address, tags } of members)
-      if (status === 'failed' && tags[CLOSED_PORTS_TAG] === '1') requests.ask(address, portOf(tags['https_addr']));
+      if (status === 'failed' && tags[CLOSED_PORTS_TAG] === '1') void requests.ask(address, portOf(tags['https_addr']));
     const known = new Set(members.flatMap(serverAddresses));
     const isAlone = members.length <= 1;
     const urls = isAlone ? await readFile(urlsFile, 'utf8').catch(() => '') : '';
     const former = [...urls.matchAll(/https:\/\/(\S+)/g)].map(([, address = '']) => address);
-    for (const address of former) if (!known.has(hostOf(address))) requests.ask(address, portOf(address));
-    for (const host of seeds) if (!known.has(host)) requests.ask(host);
+    for (const address of former) if (!known.has(hostOf(address))) void requests.ask(address, portOf(address));
+    for (const host of seeds) if (!known.has(host)) void requests.ask(host);
     return isAlone && former.length + seeds.length > 0 ? PAUSE_MS.alone : PAUSE_MS.joined;
   }
 }
