@@ -54,7 +54,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes, or within seconds under servers up to 0.5.0. Otherwise they are replaced, and it says so. Needs no token. Exit code 1 if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes, or within seconds under servers up to 0.5.0. It warns if a client returns too late. Needs no token. Exit code 1 if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);

@@ -47,7 +47,7 @@ export async function announceRestart(agent: Installation, host: SetupHost): Pro
   });
   if (grant !== undefined && grant.waitMs > 0)
     host.print(
-      `The servers wait up to ${Math.round(grant.waitMs / 1_000)} seconds for the client, and keep its tasks.`,
+      `The servers wait up to ${Math.round(grant.waitMs / 1_000)} seconds for the client, before they replace its tasks.`,
     );
   return { atMs: clock.monotonic(), index: grant?.index };
 }
