@@ -37,7 +37,7 @@ export class AddressFeed {
   readonly #followers = new Map<string, Follower>();
   readonly #held = new Set<WakeableSleep>();
   #count = 0;
-  #unlisten: (() => void) | undefined;
+  #isListening = false;
 
   constructor(deps: AddressFeedDeps) {
     this.#deps = deps;
@@ -46,7 +46,8 @@ export class AddressFeed {
   /** Blocks while `version` is current. @throws STATE_ENGINE_UNAVAILABLE */
   async read(name: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
     const { addresses, state } = this.#deps;
-    this.#unlisten ??= addresses.onDidChange((changed) => this.#append(changed));
+    if (!this.#isListening) addresses.onDidChange((changed) => this.#append(changed));
+    this.#isListening = true;
     const [origin, count] = version.split('/');
     const confirmed = origin === this.#origin ? Number(count) : -1;
     const follower = { confirmed, untilMs: Number.POSITIVE_INFINITY };
