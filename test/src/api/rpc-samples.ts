@@ -68,7 +68,7 @@ export async function rpcSamples({
     'Node.DrainSelf': { ...drained.proof, deadlineMs: 0, ignoreSystemJobs: false },
     'Node.GetDrain': proof,
     'Node.Rejoin': proof,
-    'Node.AnnounceRestart': proof,
+    'Node.AnnounceRestart': drained.proof,
     'Node.GetRestartLosses': { ...proof, sinceIndex: 1 },
     'Node.ReportUsage': {
       ...proof,
