@@ -361,6 +361,16 @@ export interface ActionInput {
   Name?: string | null;
 }
 
+export interface Admission {
+  /** If false, nothing was checked or changed. */ ClosesPorts: boolean;
+}
+
+export interface AdmissionRequest {
+  /** The agent's certificate and its intermediate CAs, in PEM. */ Certificate: string;
+  /** Of the text `steppe membership proof`, with the key of the certificate, in Base64. */
+  Signature: string;
+}
+
 export interface Affinity {
   LTarget: string;
   Operand: string;
@@ -1434,6 +1444,7 @@ export interface EnrollmentRequest {
 export interface EnrollmentServer {
   GossipAddress: string;
   Name: string;
+  OuterRPCAddress?: string;
   RPCAddress: string;
 }
 
@@ -2426,6 +2437,8 @@ export interface JobsParseRequest {
 export interface JoinCA {
   /** The trusted CAs, in PEM. */ CA: string;
   Region: string;
+  /** The IP address from which the request has come. */
+  SourceAddress?: string;
   Time: string;
   Version: string;
 }
@@ -3457,6 +3470,7 @@ export interface SecretInput {
 
 export interface ServerAddresses {
   GossipAddress: string;
+  OuterRPCAddress?: string;
   RPCAddress: string;
 }
 
@@ -6466,6 +6480,10 @@ export interface Paths {
       body: JoinTokenRequest;
       reply: NewJoinToken;
     };
+  };
+  '/v1/join/admit': {
+    /** Admit the caller's address to the closed ports of this server for ten minutes. */
+    put: { parameters: {}; body: AdmissionRequest; reply: Admission };
   };
   '/v1/join/ca': {
     /** Read a server's CAs, time, region and version before joining. */ get: { parameters: {}; reply: JoinCA };
