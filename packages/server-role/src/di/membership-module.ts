@@ -1,9 +1,8 @@
-import { CLOSED_PORTS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { INSTALLED_VERSION } from '@steppe/domain/internal';
+import { CLOSED_PORTS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';

@@ -1,6 +1,5 @@
 import type { AgentRole } from '@steppe/certificates/internal';
-import { lookup } from 'node:dns/promises';
-import { isIP } from 'node:net';
+import { lookUpHost } from '@steppe/runtime/internal';
 import { tryConnection } from '../machine/ports.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Enrollment } from './enrollment-reply.js';
@@ -11,7 +10,7 @@ const answers = async (endpoint: Endpoint): Promise<boolean> => (await tryConnec
 
 /** The IPv4 address of a name that has both kinds, if it answers. The route to it decides the machine's own address. */
 export async function preferIpv4(server: Endpoint): Promise<Endpoint> {
-  const found = isIP(server.host) === 0 ? await lookup(server.host, { all: true }).catch(() => []) : [];
+  const found = await lookUpHost(server.host).catch(() => []);
   if (!found.some(({ family }) => family === 6)) return server;
   const candidates = found.filter(({ family }) => family === 4).map(({ address }) => ({ ...server, host: address }));
   const results = await Promise.all(candidates.map(answers));
