@@ -26,11 +26,11 @@ async function join(machine: string, role: string, server: number): Promise<stri
   return reader.on(machine, `steppe join -systemd -close-ports 203.0.113.${server} ${role.toUpperCase()}_TOKEN`);
 }
 
-/** The hosts keep their networks while they are off, and a real machine loses its rules. */
+/** The hosts keep their networks and `/run` while they are off, which a real machine loses. */
 async function powerCycle(machine: string, change = ':'): Promise<void> {
   await reader.on(machine, 'systemctl poweroff');
   await reader.powerOn(machine);
-  await reader.on(machine, `nft flush ruleset; ${change}`);
+  await reader.on(machine, `nft flush ruleset; rm -f /run/*.pid; ${change}`);
 }
 
 const moveTo = (last: number): string =>

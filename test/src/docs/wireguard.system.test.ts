@@ -74,7 +74,7 @@ skipUnless(
     for (const place of ['11/4647', '11/4648', '11/4649', '21/4646', '21/8080'])
       await reader.refused('workstation', `timeout 5 bash -c ': </dev/tcp/203.0.113.${place}'`);
     const report = await reader.on('workstation', 'steppe doctor -json || true');
-    expect(report).toContain('"security.traffic"');
+    expect(report).toContain('These ports are not private: http of default/web.');
     expect(report).not.toMatch(/TRAFFIC_UNENCRYPTED|AGENT_PORTS_OPEN/);
   });
 });
