@@ -5,5 +5,6 @@ import { readdirSync } from 'node:fs';
 const DIRECTORY = 'packages/cli/src/machine/scripts';
 const files = readdirSync(DIRECTORY).map((name) => `${DIRECTORY}/${name}`);
 const { status, error } = spawnSync('shellcheck', files, { stdio: 'inherit' });
-if (error?.code === 'ENOENT') console.warn('The shell scripts were not checked, because shellcheck is not installed.');
+if (error?.code === 'ENOENT')
+  process.stderr.write('The shell scripts were not checked, because shellcheck is not installed.\n');
 else process.exitCode = status ?? 1;

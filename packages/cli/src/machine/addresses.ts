@@ -1,4 +1,5 @@
 import { CLOSED_PORTS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { lookUpHost } from '@steppe/runtime/internal';
 import {
   formatEndpoint,
   isWildcard,
@@ -9,7 +10,6 @@ import {
   type Problem,
 } from '@steppe/setup/internal';
 import { isPrivateAddress } from '@steppe/values/internal';
-import { lookup } from 'node:dns/promises';
 import { isIPv4 } from 'node:net';
 import type { MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
@@ -54,7 +54,7 @@ const isOwn = (address: string, { addresses, sshAddress }: Situation): boolean =
 /** IPv4 comes first. A name that only a jump host resolves says nothing about the outside. */
 export async function findDialed({ shell }: Machine): Promise<readonly string[]> {
   const { name, isProxied } = await shell.findHost();
-  const found = name === undefined || isProxied ? [] : await lookup(name, { all: true }).catch(() => []);
+  const found = name === undefined || isProxied ? [] : await lookUpHost(name).catch(() => []);
   return found
     .toSorted((a, b) => a.family - b.family)
     .map(({ address }) => address)

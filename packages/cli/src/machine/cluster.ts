@@ -14,7 +14,7 @@ import { onlyCertificates, saveConnection } from '../setup/connection.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { readBody } from '../shared/read-body.js';
 import { serversOf, type Server } from './addresses.js';
-import { readFacts, systemLayout, type MachineFacts } from './machine-facts.js';
+import { readFacts, systemPath, type MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
 import type { Region } from './obstacles.js';
 import { script } from './scripts.js';
@@ -80,7 +80,7 @@ export async function connectTo({ shell, address: sshAddress }: Machine, io: Cli
   const { address, outerAddress, bind, httpPort, region } = facts.server;
   const token = await shell.run(
     'read the management token',
-    script('inspect', ['print_file', systemLayout('server').token]),
+    script('inspect', ['print_file', systemPath('server', 'token')]),
   );
   const [ca, tlsServerName] = [onlyCertificates(facts.ca), `server.${region}.nomad`];
   const urlOf = (host: string): string => `https://${joinHostPort(host, httpPort)}`;

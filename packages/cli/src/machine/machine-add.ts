@@ -18,7 +18,7 @@ import {
   warnOfMissingSandbox,
 } from './cluster.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
-import { afterFirstBoot, readFacts, systemLayout } from './machine-facts.js';
+import { afterFirstBoot, readFacts, systemPath } from './machine-facts.js';
 import { recordMachine, rememberDestination } from './machine-records.js';
 import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan, type Step } from './machines.js';
 import { findObstacles } from './obstacles.js';
@@ -206,7 +206,7 @@ function describeSetup(action: string, roles: Roles, { machine: { facts }, flags
       `admit only the region's machines to the agent's ports${roles.isServer ? ", except for the server's API" : ''}`,
     units.includes('steppe') && 'create the user steppe',
     units.length > 0 &&
-      `write to ${systemLayout('server').configDir} and /var/lib, and start ${units.join(' and ')} under systemd`,
+      `write to ${systemPath('server', 'configDir')} and /var/lib, and start ${units.join(' and ')} under systemd`,
   ]
     .filter(Boolean)
     .join('\n    - ');

@@ -49,12 +49,10 @@ const FIRST_BOOT_SECONDS = 600;
 const RECORD = v.object({ settings: SETTINGS });
 
 /** Where `init` and `join` keep their files when root runs them. */
-export const systemLayout = (role: Layout['role']): Layout => {
-  const paths = Object.entries(layoutOf(role, undefined, { uid: 0, environment: {} }));
+export function systemPath(role: Layout['role'], name: Exclude<keyof Layout, 'isSystem' | 'role'>): string {
   // The workstation may have Windows.
-  const slashed = paths.map(([key, path]) => [key, typeof path === 'string' ? path.replaceAll('\\', '/') : path]);
-  return Object.fromEntries(slashed) as Layout;
-};
+  return layoutOf(role, undefined, { uid: 0, environment: {} })[name].replaceAll('\\', '/');
+}
 
 /** Waits for cloud-init on a machine without agents. @returns the machine as it is then */
 export async function afterFirstBoot<T extends { readonly shell: RemoteShell; readonly facts: MachineFacts }>(
@@ -69,8 +67,8 @@ export async function afterFirstBoot<T extends { readonly shell: RemoteShell; re
 }
 
 export async function readFacts(shell: RemoteShell): Promise<MachineFacts> {
-  const [server, client] = [systemLayout('server'), systemLayout('client')];
-  const call = [
+  const paths = (['server', 'client'] as const).flatMap((role) => (['record', 'trustedCas', 'dataDir'] as const).map((name) => systemPath(role, name)));
+  const call = ['print_facts', ...paths];
     'print_facts',
     server.record,
     client.record,

@@ -24,7 +24,7 @@ const textOf = (name: 'inspect' | 'install', call: readonly (string | number)[])
 
 function run(
   call: readonly (string | number)[],
-  { name = 'install' as 'inspect' | 'install', input = Buffer.alloc(0) } = {},
+  { name = 'install', input }: { name?: 'inspect' | 'install'; input?: Buffer } = {},
 ) {
   const { status, stdout } = spawnSync('sh', ['-ec', `exec 2>&1\n${textOf(name, call)}`], {
     env: environment(),
@@ -146,9 +146,9 @@ skipUnless(
     'systemd is not installed',
   )('hear a connection, and notice a closed port', async () => {
     const shell: Pick<RemoteShell, 'run'> = {
-      run: async (_, text, { onLine } = {}) => {
+      run: async (_, text, streams) => {
         const child = spawn('sh', ['-ec', text]);
-        for await (const line of createInterface({ input: child.stdout })) onLine?.(line);
+        for await (const line of createInterface({ input: child.stdout })) streams?.onLine?.(line);
         return '';
       },
     };

@@ -4,7 +4,7 @@ import { formatEndpoint, parseEndpoint } from '@steppe/setup/internal';
 import { isPrivateAddress } from '@steppe/values/internal';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer, isIP, type AddressInfo } from 'node:net';
+import { createServer, isIP } from 'node:net';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, isAddressGiven } from '../shared/command.js';
 
@@ -40,7 +40,7 @@ export async function planTunnel(io: CliIo): Promise<Tunnel | undefined> {
 async function findFreePort(): Promise<number> {
   const listener = createServer().listen(0, '127.0.0.1');
   await once(listener, 'listening');
-  const { port } = listener.address() as AddressInfo;
+  const address = listener.address();
   await once(listener.close(), 'close');
-  return port;
+  return typeof address === 'string' ? 0 : (address?.port ?? 0);
 }

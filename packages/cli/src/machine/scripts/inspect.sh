@@ -16,7 +16,7 @@ list_lacks() {
   ! findmnt -n -o OPTIONS -T "$1" | tail -n 1 | grep -qE '(^|,)(ro|noexec)(,|$)' || echo programs-directory
 }
 
-# SERVER_RECORD CLIENT_RECORD SERVER_CA SERVER_DATA CLIENT_CA CLIENT_DATA
+# SERVER_RECORD SERVER_CA SERVER_DATA CLIENT_RECORD CLIENT_CA CLIENT_DATA
 # shellcheck source=/dev/null
 print_facts() {
   set +e
@@ -39,12 +39,12 @@ print_facts() {
   basename "$(readlink -e "$PROGRAMS/current")" | fact current
   "$(sed -n 's|^ExecStart=\([^ ]*/node\) .*|\1|p' "$UNITS"/steppe*.service | head -n 1)" -v | tr -d v | fact node
   fact server <"$1"
-  fact client <"$2"
-  fact serverId <"$4/server/server-id"
+  fact client <"$4"
+  fact serverId <"$3/server/server-id"
   fact nodeId <"$6/client/client-id"
   # The name of a rotated CA is that of `replacementOf`.
-  rotated=$4/tls/$(printf %s "$(cat "$3")" | sha256sum | cut -c 1-16).pem
-  { cat "$rotated" || cat "$3" || cat "$5"; } | fact ca
+  rotated=$3/tls/$(printf %s "$(cat "$2")" | sha256sum | cut -c 1-16).pem
+  { cat "$rotated" || cat "$2" || cat "$5"; } | fact ca
   date +%s | fact time
 }
 
