@@ -67,16 +67,10 @@ export async function afterFirstBoot<T extends { readonly shell: RemoteShell; re
 }
 
 export async function readFacts(shell: RemoteShell): Promise<MachineFacts> {
-  const paths = (['server', 'client'] as const).flatMap((role) => (['record', 'trustedCas', 'dataDir'] as const).map((name) => systemPath(role, name)));
+  const paths = (['server', 'client'] as const).flatMap((role) =>
+    (['record', 'trustedCas', 'dataDir'] as const).map((name) => systemPath(role, name)),
+  );
   const call = ['print_facts', ...paths];
-    'print_facts',
-    server.record,
-    client.record,
-    server.ca,
-    server.dataDir,
-    client.trustedCas,
-    client.dataDir,
-  ];
   const lines = (await shell.run('look at the system', script('inspect', call)))
     .split('\n')
     .map((line) => line.split(' '));
