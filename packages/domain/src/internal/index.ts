@@ -223,7 +223,7 @@ export {
   RECREATED_VOLUMES_NOTICE,
   SERVER_COPY_REFUSAL,
 } from '../node/node-notices.js';
-export { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, outerEndpoint } from '../node/outer-address.js';
+export { INNER_ADDRESS_TAG, OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, outerEndpoint } from '../node/outer-address.js';
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
 export { encodeSchedulerConfiguration, SAFEGUARDS_WIRE } from '../scheduling/scheduler-configuration.js';
 export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';

@@ -2,7 +2,7 @@ import { BUILD, memberName } from '@steppe/agent-core';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { CLOSED_PORTS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
@@ -28,6 +28,8 @@ export const membershipModule = new ContainerModule(({ bind }) => {
     ({ config, identity, addresses, hold }) => {
       const { server, ports } = config;
       const directory = serverDir(config);
+      const advertisesOuter =
+        addresses.gossipHost === config.advertise.outer && !/^[0.:]+$/.test(config.addresses.serf);
       return {
         name: memberName(identity),
         host: config.addresses.serf,
@@ -46,6 +48,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
             ...(config.tls.http ? { httpsAddress: addresses.http } : {}),
           }),
           ...(config.advertise.outer ? { [OUTER_ADDRESS_TAG]: config.advertise.outer } : {}),
+          ...(advertisesOuter ? { [INNER_ADDRESS_TAG]: config.addresses.serf } : {}),
           ...(config.closePorts === true ? { [CLOSED_PORTS_TAG]: '1' } : {}),
         }),
         timing: gossipTiming(server.gossipProfile),

@@ -21,6 +21,7 @@ import {
   updateRecord,
   type Installation,
 } from './installation.js';
+import { checkMove, findPeersToOutwait, outwaitPeers } from './move-server.js';
 import { refreshCredentials } from './refresh-credentials.js';
 import { findAgentProblem, isHeldBack, stopForRestart, type AgentStart } from './start-agent.js';
 import type { Survey } from './survey.js';
@@ -60,10 +61,13 @@ export async function reconcile(
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));
+  const peers = findPeersToOutwait(earlier, repair.settings);
+  if (peers.length > 0 && survey.running !== undefined) refuseIfAny(await checkMove(earlier, host));
   if (repair.isStuck) host.print(`Restarting the ${earlier.layout.role}, because the region does not see it.`);
   const restart = repair.needsRestart
     ? await stopForRestart(earlier, { ...survey, servers: repair.settings.servers }, host)
     : undefined;
+  if (peers.length > 0) await outwaitPeers(earlier, peers, host);
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
     const aside = moveAside(data.directory, host.clock.now());
