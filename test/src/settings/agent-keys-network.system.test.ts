@@ -51,14 +51,15 @@ test('an agent listens on its addresses and ports, and announces its names and w
 });
 
 test('a server and a node publish their outer address, and a server answers at one that its machine has', async () => {
-  const server = await embedServer(cluster, 'advertise { outer = "127.0.0.1" } ports { http = 15646 rpc = 15647 }');
-  await Promise.all([open('127.0.0.1', 15_646), open(server.host, 15_647)]);
-  await embedWorker(cluster, 'advertise { outer = "192.0.2.5" } client { servers = ["127.0.0.1:15647"] }');
-  const get = async (path: string): Promise<unknown> => (await fetch(`http://127.0.0.1:15646/v1/${path}`)).json();
-  expect(await get('agent/members')).toMatchObject({ Members: [{ Tags: { outer_addr: '127.0.0.1' } }] });
+  const [host, outer] = [ownLoopbackHost(), ownLoopbackHost()];
+  // The agents of the kit see no interfaces, which would add the second address.
+  const text = `advertise { outer = "${outer}" } addresses { http = "${host} ${outer}" }`;
+  const { json } = await embedServer(cluster, text, { host });
+  await embedWorker(cluster, `advertise { outer = "192.0.2.5" } client { servers = ["${outer}"] }`);
+  expect(await json('/v1/agent/members')).toMatchObject({ Members: [{ Tags: { outer_addr: outer } }] });
   await eventually(async () => {
-    const [node] = (await get('nodes')) as readonly { readonly ID: string }[];
-    expect(await get(`node/${node?.ID}`)).toMatchObject({
+    const [node] = await json<readonly { readonly ID: string }[]>('/v1/nodes');
+    expect(await json(`/v1/node/${node?.ID}`)).toMatchObject({
       Attributes: { 'unique.network.outer-address': '192.0.2.5' },
     });
   });
