@@ -29,7 +29,7 @@ export function sshArguments(destination: string, options: readonly string[]): r
 }
 
 function destinationArguments(destination: string): readonly string[] {
-  if (!isSshDestination(destination))
+  if (!isSshDestination(destination) || /@(?::\d*)?$/.test(destination))
     throw new UsageError(`${JSON.stringify(destination)} is not a destination such as root@10.0.0.11 or me@host:2222`);
   const port = /(?:^(?:ssh:\/\/)?[^:]+|\]):(\d+)$/.exec(destination)?.[1];
   if (port !== undefined && (Number(port) < 1 || Number(port) > 65_535))
