@@ -1,41 +1,12 @@
-import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
+import { eventually } from '@steppe/testing';
 import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
-import { existsSync } from 'node:fs';
-import { join } from 'node:path';
 import { ADDRESSES, PageReader } from '../docs/page-reader.js';
 import { TestHosts } from '../docs/test-hosts.js';
+import { countAnswersDuring } from './load.js';
 
 /** The build needs the real npm, and not its stand-in. */
 export const DEPLOY = 'env PATH="${PATH#*:}" steppe deploy';
-
-/** It never retries, and always has requests open. `target` is a URL, or a service and a path. */
-const LOAD = `
-  import { existsSync, writeFileSync } from 'node:fs';
-  import { setTimeout as pause } from 'node:timers/promises';
-  const [directory, target, server] = process.argv.slice(2);
-  const [, service, path] = /^([\\w-]+)(\\/.*)$/.exec(target) ?? [];
-  const headers = { 'X-Nomad-Token': process.env.TOKEN };
-  // Acts as a proxy that polls for healthy instances, and keeps the last ones during an election.
-  const discover = async () => service === undefined ? [target] :
-    (await (await fetch(server + '/v1/service/' + service + '?healthy=true', { headers })).json()).map(({ Address, Port }) => 'http://' + Address + ':' + Port + path);
-  const outcomes = new Map();
-  let urls = await discover();
-  let turn = 0;
-  const request = async () => {
-    const response = await fetch(urls[(turn += 1) % urls.length]);
-    const text = await response.text();
-    return response.ok ? (process.env.ONLY_STATUS ? pause(100, 'ok') : text) : pause(50, response.status + ' ' + text);
-  };
-  const repeat = async (step) => {
-    do await step(); while (!existsSync(directory + '/stop'));
-  };
-  const count = (outcome) => outcomes.set(outcome, (outcomes.get(outcome) ?? 0) + 1);
-  const send = async () => count(await request().catch((error) => pause(50, String(error.cause ?? error))));
-  await send();
-  writeFileSync(directory + '/started', '');
-  await Promise.all([repeat(async () => (urls = await pause(500).then(discover).catch(() => urls))), ...[1, 2, 3, 4].map(() => repeat(send))]);
-  console.log(JSON.stringify([...outcomes]));`;
 
 interface LoadOptions {
   /** The file of the CA to trust; default: that of the cluster. */
@@ -98,23 +69,14 @@ export class InitCluster {
     return [...(await this.countAnswers(target, work, options)).keys()];
   }
 
-  async countAnswers(
+  countAnswers(
     target: string,
     work: () => Promise<void>,
     { ca = '/run/shared/ca.pem', isOnlyStatus = false, from = 'workstation' }: LoadOptions = {},
   ): Promise<ReadonlyMap<string, number>> {
-    const directory = writeFiles(createTempDirectory(), { 'load.mjs': LOAD });
     const environment = `NODE_EXTRA_CA_CERTS=${ca} TOKEN=$(cat /run/shared/management.token) ONLY_STATUS=${isOnlyStatus ? 1 : ''}`;
-    const load = this.reader.on(
-      from,
-      `env ${environment} node ${directory}/load.mjs ${directory} '${target}' https://${this.#lastServer}:4646`,
-    );
-    try {
-      await Promise.race([load, eventually(() => assert.ok(existsSync(join(directory, 'started'))))]);
-      await work();
-    } finally {
-      writeFiles(directory, { stop: '' });
-    }
-    return new Map(JSON.parse(await load) as [string, number][]);
+    const send = (program: string): Promise<string> =>
+      this.reader.on(from, `env ${environment} ${program} '${target}' https://${this.#lastServer}:4646`);
+    return countAnswersDuring(work, send);
   }
 }

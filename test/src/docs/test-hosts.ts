@@ -44,7 +44,7 @@ export const whyNoSshHosts = (): string | undefined =>
   existsSync('/usr/sbin/sshd') ? whyNoHosts() : 'sshd is not installed';
 
 /** Runs a script, and then idles to keep its namespaces alive. It ends with this process at the latest. */
-async function hold(prefix: readonly string[], script: string, ...args: readonly string[]): Promise<Program> {
+export async function hold(prefix: readonly string[], script: string, ...args: readonly string[]): Promise<Program> {
   const command = [...prefix, 'bash', '-ec', `${script}\necho ready\nsleep infinity & wait`, 'bash', ...args];
   const holder = new Program('setpriv', ['--pdeathsig=KILL', ...command], { runner: [] });
   await holder.waitFor('ready\n');
@@ -52,9 +52,9 @@ async function hold(prefix: readonly string[], script: string, ...args: readonly
 }
 
 /** Without a PID namespace around it, the `sleep` of `hold` would outlive its shell. */
-const OWN_PROCESSES = ['--pid', '--fork', '--kill-child'];
+export const OWN_PROCESSES = ['--pid', '--fork', '--kill-child'];
 
-async function release(holder: Program | undefined): Promise<void> {
+export async function release(holder: Program | undefined): Promise<void> {
   holder?.kill('SIGKILL');
   await holder?.exit;
 }

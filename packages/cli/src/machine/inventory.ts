@@ -138,7 +138,8 @@ async function readServers(client: ApiClient, given: string): Promise<readonly S
     member: '',
     isVoter: Voter,
   });
-  const listed = members.map(ofMember);
+  // Gossip lists a server for a day after it has left.
+  const listed = members.map(ofMember).filter(({ state, isVoter }) => state !== 'left' || isVoter);
   return [...listed, ...peers.filter(({ ID }) => !listed.some(({ id }) => id === ID)).map(ofPeer)];
 }
 

@@ -2,16 +2,15 @@ import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { readDrainWarnings, unlessMissing } from '@steppe/api/internal';
 import { isSshDestination } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
-import { retry } from '@steppe/runtime/internal';
+import { retry, withDeadline } from '@steppe/runtime/internal';
 import { savedConnection } from '@steppe/setup';
-import { forgetMachine, preferServer } from '@steppe/setup/internal';
+import { addressesOf as urlsOf, forgetMachine, preferServer } from '@steppe/setup/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { oneLine, unbracketHost, withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { tryQuery } from '../shared/try-query.js';
 import {
   chooseDestination,
   hostOf,
@@ -31,6 +30,7 @@ interface Context extends Workstation {
 }
 
 const SHORT_ID = 8;
+const PROBE_MS = 15_000;
 const ERASE = '`steppe leave -force -delete-data`';
 
 export const machineRemove = defineCommand({
@@ -181,16 +181,16 @@ async function connectionSteps(target: RegionMachine, io: CliIo): Promise<readon
   const isOwn = (url: string): boolean => hosts.includes(unbracketHost(new URL(url).hostname));
   const { address } = connectionOf(source);
   if (target.server === undefined || !isOwn(address)) return [];
-  const known = isAddressGiven(source) ? [] : (savedConnection(io.environment)?.servers ?? []);
-  const others = known.filter((url) => !isOwn(url));
-  const answers = await Promise.all(
-    others.map((url) =>
-      tryQuery((signal) =>
-        createCommandClient({ flags: { address: url }, io }).get('/v1/status/leader', {}, { signal }),
-      ),
-    ),
-  );
-  const next = others.find((_, index) => answers[index] !== undefined);
+  const saved = isAddressGiven(source) ? undefined : savedConnection(io.environment);
+  const others = (saved === undefined ? [] : urlsOf(saved)).filter((url) => !isOwn(url));
+  const probe = (url: string, signal: AbortSignal): Promise<string> =>
+    createCommandClient({ flags: { address: url }, io })
+      .get('/v1/status/peers', {}, { signal })
+      .then(() => url);
+  const end = new AbortController();
+  const next = await withDeadline({ clock: new SystemClock(), timeoutMs: PROBE_MS, signals: [end.signal] }, (signal) =>
+    Promise.any(others.map((url) => probe(url, signal))).finally(() => end.abort()),
+  ).catch(() => undefined);
   if (next === undefined && isUp(target.server)) {
     throw new Error(
       `Nothing was changed, because you reach the cluster only through ${target.name}, at ${address}. Connect to another server first.`,
@@ -201,6 +201,6 @@ async function connectionSteps(target: RegionMachine, io: CliIo): Promise<readon
     warnTo(io)(`STEPPE_CONNECTION prefers ${address}. Export the connection again afterwards.`);
     return [];
   }
-  const run = async (): Promise<void> => preferServer(next, others, io.environment);
+  const run = async (): Promise<void> => preferServer(next, io.environment);
   return [{ text: `change the address of the saved connection to ${next}`, run }];
 }

@@ -54,7 +54,7 @@ test('a removal stops the client before the server, and forces only an agent tha
     'run `steppe leave -role=client -uninstall -force` on root@a, which keeps its data',
     'evict its node, which ends its access for good',
     'run `steppe leave -role=server -uninstall` on root@a, which keeps its data',
-    'remove its server from gossip',
+    'mark its server as left in gossip',
   ]);
 });
 

@@ -57,9 +57,10 @@ function serverSteps(server: Server, removal: Removal): readonly Step[] {
       run: () => despiteElection(() => unlessMissing(client.put('/v1/steppe/machines', {}, mark))),
     },
     !isUp(server) && { text: 'remove its member from etcd', run: () => removePeer(server.id, client) },
+    // Servers of 0.5.0 would go on counting one that is pruned.
     server.member !== '' && {
-      text: 'remove its server from gossip',
-      run: () => despiteElection(() => client.put('/v1/agent/force-leave', { node: server.member, prune: true })),
+      text: 'mark its server as left in gossip',
+      run: () => despiteElection(() => client.put('/v1/agent/force-leave', { node: server.member })),
     },
   ].filter((step) => step !== false);
 }

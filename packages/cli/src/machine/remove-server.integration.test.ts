@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { runInMemory, startScriptedAgent, type CliResult, type Script } from '../testing/scripted-agent.js';
 import { unreachableSsh } from '../testing/unreachable-ssh.js';
 
-type States = Readonly<Record<string, 'alive' | 'failed' | 'forgotten'>>;
+type States = Readonly<Record<string, 'alive' | 'failed' | 'left' | 'forgotten'>>;
 
 /** The servers have the addresses 192.0.2.1 and so on, and none has a record. */
 async function startRegion(states: States, script: Script = {}, saved: object = {}) {
@@ -21,12 +21,14 @@ async function startRegion(states: States, script: Script = {}, saved: object = 
       Members: servers.filter(({ Status }) => Status !== 'forgotten'),
     },
     'GET /v1/operator/raft/configuration': {
-      Servers: servers.map(({ Name, Addr, Tags }) => ({
-        ID: Tags.id,
-        Node: Name,
-        Address: `${Addr}:4647`,
-        Voter: true,
-      })),
+      Servers: servers
+        .filter(({ Status }) => Status !== 'left')
+        .map(({ Name, Addr, Tags }) => ({
+          ID: Tags.id,
+          Node: Name,
+          Address: `${Addr}:4647`,
+          Voter: true,
+        })),
     },
     'GET /v1/nodes': [],
     'GET /v1/steppe/machines': [],
@@ -81,7 +83,7 @@ test('a lost server is shut out, and taken out of etcd and gossip, if the user a
   expect(region.writes()).toEqual([
     'PUT /v1/steppe/machines',
     'DELETE /v1/operator/raft/peer?id=id-a',
-    'PUT /v1/agent/force-leave?node=a.global&prune=true',
+    'PUT /v1/agent/force-leave?node=a.global',
   ]);
   expect(region.requests.find(({ method }) => method === 'PUT')?.body).toMatchObject({
     ServerID: 'id-a',
@@ -99,15 +101,18 @@ test('servers of 0.5.0 cannot shut one out, and the removal says so', async () =
   expect(await region.run('machine remove a')).toMatchObject({ code: 0, out: expect.stringContaining('keep it off') });
 });
 
-test('a server and a client that were set up by hand on one machine are one row', async () => {
+test('a server and a client that were set up by hand on one machine are one row, and a removed server has none', async () => {
   const node = { Status: 'ready', Version: '2.0.6+steppe.0.5.0' };
-  const region = await startRegion(ONE_LOST, {
-    'GET /v1/nodes': [
-      { ...node, ID: 'n1', Name: 'successor', Address: '192.0.2.1' },
-      { ...node, ID: 'n2', Name: 'b', Address: '192.0.2.2', Drain: true },
-    ],
-    'GET /v1/node/n1': { Attributes: { 'unique.network.outer-address': '198.51.100.1' } },
-  });
+  const region = await startRegion(
+    { ...ONE_LOST, d: 'left' },
+    {
+      'GET /v1/nodes': [
+        { ...node, ID: 'n1', Name: 'successor', Address: '192.0.2.1' },
+        { ...node, ID: 'n2', Name: 'b', Address: '192.0.2.2', Drain: true },
+      ],
+      'GET /v1/node/n1': { Attributes: { 'unique.network.outer-address': '198.51.100.1' } },
+    },
+  );
   expect(JSON.parse((await region.run('machine list -json')).out)).toMatchObject([
     { Name: 'a', Roles: ['server'], State: 'down' },
     { Name: 'b', Roles: ['server', 'client'], State: 'ready,draining', Version: '0.5.0', Address: '192.0.2.2' },

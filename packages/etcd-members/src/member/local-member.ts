@@ -8,7 +8,7 @@ import { SupervisorClient } from '../supervisor/supervisor-client.js';
 import { socketName, type EtcdCommand, type EtcdExit, type PeerRequest } from '../supervisor/supervisor-messages.js';
 import { VersionGuard, VersionRefused } from '../versions/version-guard.js';
 import { ClusterDiscovery, type BootstrapProposal } from './cluster-discovery.js';
-import { etcdArguments } from './etcd-arguments.js';
+import { etcdArguments, serverIdOf } from './etcd-arguments.js';
 import { findEtcd } from './etcd-program.js';
 import type { MemberReport, Peer } from './bootstrap.js';
 import { describeForeign, isForeign, nameOf } from './foreign-servers.js';
@@ -291,12 +291,25 @@ export class LocalMember {
       );
       return;
     }
-    if (this.#status.isWorking) return;
+    if (this.#status.isWorking) return this.#forgetRemoved();
     if (others.some(({ report }) => report?.cluster?.isWorking === true))
       throw new SteppeError({ code: 'ETCD_MEMBER_FAILING' }, 'etcd is failing on this server only: see its log');
     const isHanging = !isAnswering && this.#hasAnswered && others.every(({ report }) => report !== undefined);
     const cause = isHanging ? ': etcd runs on this server, but has stopped answering' : '';
     throw new SteppeError({ code: 'NO_QUORUM' }, `the etcd cluster has no quorum${cause}`);
+  }
+
+  /** Gossip reports no departure of a server that it has pruned or reaped, and `steppe upgrade` would count it for ever. */
+  async #forgetRemoved(): Promise<void> {
+    const remembered = Object.entries(this.#stateFile.record?.servers ?? {});
+    const listed = new Set(this.#deps.servers().map(({ id }) => id));
+    if (remembered.every(([id]) => listed.has(id))) return;
+    const members = await this.#membership.list().catch(() => undefined);
+    if (members === undefined) return;
+    const kept = remembered.filter(
+      ([id]) => listed.has(id) || members.some(({ peerUrls }) => serverIdOf(peerUrls) === id),
+    );
+    if (kept.length < remembered.length) this.#stateFile.update({ servers: Object.fromEntries(kept) });
   }
 
   #noteForeign(foreign: readonly Peer[]): void {

@@ -101,6 +101,8 @@ suite('servers that run their own etcd members', () => {
     await region.waitForVoters('a', 'b', 'c');
     servers.find((server) => server !== leader)?.sawLeave.add('c');
     await region.waitForVoters('a', 'b');
+    const file = join(leader.directory, 'etcd/member.json');
+    await eventually(() => expect(JSON.parse(readFileSync(file, 'utf8'))).not.toHaveProperty('servers.c'));
   });
 
   test('continue with one server after the others are lost, and take the others back without their data', async () => {

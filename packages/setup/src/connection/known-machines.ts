@@ -22,8 +22,8 @@ export function forgetMachine(destination: string, environment: Environment): vo
 }
 
 /** Gives the saved connection another address, because its server is being removed. */
-export function preferServer(address: string, servers: readonly string[], environment: Environment): void {
-  changeFields({ address, servers }, environment);
+export function preferServer(address: string, environment: Environment): void {
+  changeFields({ address }, environment);
 }
 
 function changeFields(changes: object, environment: Environment): void {
