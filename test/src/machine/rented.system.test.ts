@@ -119,12 +119,16 @@ skipUnless(
 
   test('are upgraded by the colleague without a failed request, and keep out the removed server', async () => {
     await machines.powerOn('alder', PLACES.alder);
+    await eventually(async () =>
+      expect(await owner.run(`ssh ${login('alder')} curl -sk https://10.0.0.11:4646/v1/agent/health`)).toContain(
+        'was removed',
+      ),
+    );
     const answers = await countAnswersDuring(
       async () => expect(await colleague.run(`${next} machine upgrade`)).not.toMatch(/alder|WARNING/),
       (program) => outsider.run(`env NODE_EXTRA_CA_CERTS=${certificate} ${program} https://shop.example.com`),
     );
     expect([...answers.keys()]).toEqual(['open']);
-    await owner.run(`ssh ${login('alder')} systemctl is-active steppe`);
     const upgraded = (['birch', 'cedar', 'elder'] as const).map((name) => row(name, { Version: NEXT_VERSION }));
     await eventually(async () =>
       expect(await list(owner)).toMatchObject([...upgraded, { Name: 'worker', State: 'ready', Version: NEXT_VERSION }]),
@@ -170,6 +174,8 @@ skipUnless(
     for (const name of ['birch', 'cedar'] as const) await colleague.run(`${next} machine remove ${name}`);
     expect(await colleague.run(`${next} machine remove elder`, 1)).toContain('the last working server');
     expect(await list(owner)).toMatchObject([row('elder')]);
+    for (const name of ['alder', 'worker'] as const)
+      expect(await owner.run(`ssh ${login(name)} steppe leave -force -delete-data`)).toContain('Deleted /etc/steppe');
     for (const name of ['birch', 'worker'] as const)
       expect(await owner.run(`ssh ${login(name)} 'ls /etc/systemd/system/*.wants; ps -eo args'`)).not.toContain(
         'steppe',

@@ -1,7 +1,7 @@
 import { isSshDestination } from '@steppe/domain/internal';
 import { captureProgram, mapLimit } from '@steppe/runtime/internal';
 import { readMachines } from '@steppe/setup/internal';
-import type { FlagValues } from '@steppe/values';
+import { errorMessage, type FlagValues } from '@steppe/values';
 import { joinHostPort, unbracketHost } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { addressesOf, type RegionMachine } from './inventory.js';
@@ -59,3 +59,6 @@ export async function chooseDestination(
   if (isSshDestination(stored) && leadsTo(await resolveDestination(stored, workstation), machine)) return stored;
   return [login, stored].find(isSshDestination);
 }
+
+/** Without the advice for new machines. `ssh` has printed the cause itself. */
+export const describeLoginFailure = (error: unknown): string => errorMessage(error).split('\n')[0] ?? '';

@@ -33,7 +33,7 @@ export async function recordMachine(machine: Machine, workstation: Workstation):
     await unlessMissing(createCommandClient({ flags: {}, io }).put('/v1/steppe/machines', {}, record));
   } catch (error) {
     warnTo(io)(
-      `Other workstations do not know ${destination}, because the region has not stored it: ${errorMessage(error)}\nTo store it, repeat this command with a management token that reaches the servers.`,
+      `Other workstations do not know ${destination}, because the region has not stored it: ${errorMessage(error)}. To store it, repeat this command with a management token that reaches the servers.`,
     );
   }
 }

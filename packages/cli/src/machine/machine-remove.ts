@@ -13,6 +13,7 @@ import { connectionOf, createCommandClient, defineCommand, isAddressGiven, Usage
 import { requireArgument } from '../shared/require-argument.js';
 import {
   chooseDestination,
+  describeLoginFailure,
   hostOf,
   leadsTo,
   readOwnDestinations,
@@ -55,7 +56,7 @@ export const machineRemove = defineCommand({
     const ssh = { ...flags, 'ssh-option': [...(flags['ssh-option'] ?? []), timeout] };
     const destinations = destination === undefined ? [] : [destination];
     let problem = 'No SSH destination of it is known.';
-    const onUnreachable = (_: string, error: unknown): void => void (problem = errorMessage(error));
+    const onUnreachable = (_: string, error: unknown): void => void (problem = describeLoginFailure(error));
     await withMachines(destinations, { flags: ssh, io, onUnreachable }, async ([machine], questions) => {
       const access = machine === undefined ? problem : checkAccess(machine, target);
       await runPlan(await planRemoval({ target, access, warnings }, context), context, questions);

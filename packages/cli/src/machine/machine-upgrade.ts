@@ -7,6 +7,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
 import { listOtherVersions, sharesCa } from './cluster.js';
+import { describeLoginFailure } from './destinations.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
 import { recordMachine, rememberDestination } from './machine-records.js';
 import { planOf, runPlan, SSH_FLAGS, withMachines, type Machine, type Plan } from './machines.js';
@@ -42,7 +43,7 @@ interface Upgrade {
 export const machineUpgrade = defineCommand({
   flags: FLAGS,
   takes: '[<user@host>...]',
-  help: 'Installs this version of Steppe beside the running one over SSH, and runs `steppe upgrade` on one machine at a time: first the servers, with the leader last, and then the clients. Stops at the first failure, and can be repeated. Tasks keep running if their client is back within 5 minutes. Otherwise they are replaced, and it says so. The default is all machines of `steppe machine list` that have a known destination, and have not left or been evicted.',
+  help: 'Installs this version of Steppe beside the running one over SSH, and runs `steppe upgrade` on one machine at a time: first the servers, with the leader last, and then the clients. Stops at the first failure, and can be repeated. Tasks keep running if their client is back within 5 minutes. It warns if a client returns too late. The default is all machines of `steppe machine list` that have a known destination, and have not left or been evicted.',
   run: async ({ flags, args, io }) => {
     if (flags.timeout !== undefined) positiveDuration('-timeout', flags.timeout);
     const targets = args.length > 0 ? { destinations: [...new Set(args)] } : await findTargets({ flags, io });
@@ -50,7 +51,7 @@ export const machineUpgrade = defineCommand({
       throw new UsageError('No SSH destination of a machine is known. Name them: steppe machine upgrade USER@HOST...');
     const failures = new Map<string, string>();
     const onUnreachable = (destination: string, error: unknown): void =>
-      void failures.set(destination, errorMessage(error));
+      void failures.set(destination, describeLoginFailure(error));
     return withMachines(targets.destinations, { flags, io, onUnreachable }, async (reached, questions) => {
       const { machines, missed } = selectMachines(
         targets,

@@ -14,6 +14,7 @@ import { ServerPeers } from '../cluster/server-peers.js';
 import { GossipStats } from '../cluster/server-stats.js';
 import { CopyCheck } from '../identity/copy-check.js';
 import { IdentityHold } from '../identity/identity-hold.js';
+import { RemovalCheck } from '../identity/removal-check.js';
 import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
 import { memberGuard } from '../membership/member-guard.js';
 import { RemovedServers } from '../membership/removed-servers.js';
@@ -90,13 +91,21 @@ export const membershipModule = new ContainerModule(({ bind }) => {
   provide(bind(RemovedServers), {}, () => new RemovedServers());
   provide(
     bind(Startable),
-    { removed: RemovedServers, state: StateStore },
-    ({ removed, state }): Startable => ({
-      name: 'removed servers',
-      phase: 'storage',
-      start: async () => removed.follow(state),
-      stop: () => Promise.resolve(),
-    }),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      removed: RemovedServers,
+      state: StateStore,
+      hold: IdentityHold,
+      fatal: FatalErrors,
+    },
+    ({ config, identity: { serverId = '' }, fatal, ...deps }) => {
+      const directory = serverDir(config);
+      return new RemovalCheck(
+        { serverId, file: directory && join(directory, 'removed') },
+        { ...deps, onFatal: (error) => fatal.report(error) },
+      );
+    },
   );
   provide(
     bind(MemberGuard),

@@ -122,7 +122,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   async start(): Promise<void> {
     const { file } = this.#options;
-    if (file === undefined) return;
+    if (file === undefined || this.#deps.hold.isFinal) return;
     this.#saved = tryDecodeJson(ADDRESSES, await readFile(file, 'utf8').catch(() => '')) ?? this.#saved;
     const origins = new Set([...this.#formerAddresses, ...(this.#saved.origins ?? [])]);
     this.#origins = [...origins].filter((each) => each !== this.#options.address).slice(0, MAX_ADDRESSES);
@@ -147,6 +147,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   async #round(): Promise<number | undefined> {
     const { hold, clock, onFatal } = this.#deps;
+    if (hold.isFinal) return undefined;
     if (hold.reason !== undefined) {
       await this.#decide();
       return REPEAT_MS;

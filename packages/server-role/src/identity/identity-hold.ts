@@ -4,24 +4,37 @@ import { Deferred } from '@steppe/runtime';
 export class IdentityHold {
   #released: Deferred<void> | undefined;
   #reason: string | undefined;
+  #isFinal = false;
 
   /** Resolves when the server may take part; `undefined` if it already may. */
   get pending(): Promise<void> | undefined {
     return this.#released?.promise;
   }
 
-  /** Set while the server is known to be a copy. */
+  /** Set while the server is known to be a copy, or to be removed. */
   get reason(): string | undefined {
     return this.#reason;
   }
 
+  get isFinal(): boolean {
+    return this.#isFinal;
+  }
+
+  /** Nothing releases it afterwards. */
+  holdForGood(reason: string): void {
+    this.hold(reason);
+    this.#isFinal = true;
+  }
+
   /** @param reason - absent while the check is under way */
   hold(reason?: string): void {
+    if (this.#isFinal) return;
     this.#released ??= new Deferred();
     this.#reason = reason;
   }
 
   release(): void {
+    if (this.#isFinal) return;
     this.#released?.resolve();
     this.#released = undefined;
     this.#reason = undefined;
