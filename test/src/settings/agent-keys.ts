@@ -62,6 +62,11 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
     'http rpc serf',
     'an agent listens on its addresses and ports, and announces its names and what it advertises',
   ),
+  testedIn('test/src/docs/closed-ports.system.test.ts')(
+    '',
+    'close_ports',
+    'let servers and clients join, and refuse an outsider',
+  ),
   network(
     'advertise',
     'outer',

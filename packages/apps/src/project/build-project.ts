@@ -1,3 +1,4 @@
+import { unlessMissing } from '@steppe/api/internal';
 import { variablePath } from '@steppe/domain/apps/internal';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
@@ -7,7 +8,6 @@ import { findRules, requireHistory, type AppRules } from '../earlier/app-rules.j
 import { judgeOwnData } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
-import { readIngress } from '../ingress/ingress-status.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
@@ -245,8 +245,9 @@ async function choosePrivatePort(context: Context, domains: readonly string[]): 
   }
   // A static port without a domain is there to be called directly.
   if (domains.length > 0 || port !== 0) return domains.length > 0;
-  const { HasController, Namespaces } = await readIngress(client, { namespace: app.namespace });
-  return HasController && Namespaces?.includes(app.namespace) === true;
+  // Servers without this route have no private ports either.
+  const ingress = await unlessMissing(client.get('/v1/steppe/ingress', { stale: true }));
+  return ingress?.HasController === true && ingress.Namespaces.includes(app.namespace);
 }
 
 /** The setting `run` of a new app. */

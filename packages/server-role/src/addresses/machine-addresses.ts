@@ -5,6 +5,7 @@ import {
   MAX_NODE_ADDRESSES,
   OUTER_ADDRESS_ATTRIBUTE,
   OUTER_ADDRESS_TAG,
+  INNER_ADDRESS_TAG,
   SEEN_ADDRESS_ATTRIBUTE,
 } from '@steppe/domain/internal';
 import { fitRegistration } from '@steppe/domain/schema/internal';
@@ -33,7 +34,7 @@ export function nodeAddresses({ attributes, httpAddress, resources }: NodeRegist
 }
 
 export const serverAddresses = ({ address, tags }: Member): readonly string[] =>
-  valid([address, tags['rpc_addr'], tags[OUTER_ADDRESS_TAG]]);
+  valid([address, tags['rpc_addr'], tags[OUTER_ADDRESS_TAG], tags[INNER_ADDRESS_TAG]]);
 
 /**
  * Records the public side of a NAT that the node does not know of. A private address that it has not named is more likely

@@ -22,6 +22,7 @@ const GROWN_SERVICES = [
   'Leadership',
   'MetricsRegistry',
   'NodeAllocations',
+  'NodeRegistry',
   'ReverseLink',
   'RpcServer',
   'SchedulerThreads',

@@ -17,7 +17,9 @@ function judge(...machines: readonly Machine[]): readonly string[] {
     const ports = port === undefined ? [] : [{ job: 'default/web', label: 'http', address, isPrivate: true, ...port }];
     return {
       subject: address,
-      settings: { value: { nodeId: address, memberName: '', publicAddresses, openAddresses: isOpen ? publicAddresses : [] } },
+      settings: {
+        value: { nodeId: address, memberName: '', publicAddresses, openAddresses: isOpen ? publicAddresses : [] },
+      },
       attributes: { value: { 'nomad.private_ports': enforces } },
       ...(outer !== undefined && { taskPorts: { value: ports } }),
     };
@@ -44,10 +46,20 @@ test.each<[string, readonly Machine[], readonly string[]]>([
   ['a public service', [{ ...PUBLIC, port: SERVICE }, BEHIND_NAT], ['info TRAFFIC_UNENCRYPTED 203.0.113.1']],
   [
     'an ingress in another network',
-    [{ ...PUBLIC, port: INGRESS }, { ...BEHIND_NAT, port: SERVICE }],
+    [
+      { ...PUBLIC, port: INGRESS },
+      { ...BEHIND_NAT, port: SERVICE },
+    ],
     ['info TRAFFIC_UNENCRYPTED 10.0.0.2'],
   ],
-  ['an ingress in the same network', [{ ...PUBLIC, address: '10.0.0.1', port: INGRESS }, { ...BEHIND_NAT, port: SERVICE }], []],
+  [
+    'an ingress in the same network',
+    [
+      { ...PUBLIC, address: '10.0.0.1', port: INGRESS },
+      { ...BEHIND_NAT, port: SERVICE },
+    ],
+    [],
+  ],
 ])('the findings for %s', (_, machines, findings) => {
   expect(judge(...machines)).toEqual(findings);
 });

@@ -12,7 +12,7 @@ export async function findSshPorts(run: RunProgram): Promise<ReadonlySet<number>
     query('systemctl', 'show', '--property=Listen', 'ssh.socket', 'sshd.socket'),
   ]);
   const found = [
-    ...sockets.matchAll(/:(\d+) .*\("sshd",/g),
+    ...sockets.split('\n').flatMap((line) => (line.includes('("sshd",') ? [...line.matchAll(/:(\d+) /g)] : [])),
     ...settings.matchAll(/^listenaddress \S+:(\d+)/gm),
     ...units.matchAll(/:(\d+) \(Stream\)/g),
   ];
