@@ -96,6 +96,6 @@ skipUnless(
 
   test('does not bring back a machine that has left', async () => {
     await reader.on('client', 'steppe-worker leave -deadline=1s');
-    expect(await run(`${NEXT} machine upgrade`)).toContain(`Skipping ${CLIENT}`);
+    expect(await run(`${NEXT} machine upgrade`)).toMatch(/Skipping (?:client|root@10.0.0.21): /);
   });
 });

@@ -178,8 +178,8 @@ async function describeRest(
 /** Moves the saved connection to a server that answers this workstation. @throws if it would have none */
 async function connectionSteps(target: RegionMachine, io: CliIo): Promise<readonly Step[]> {
   const source = { flags: {}, io };
-  const hosts = [...addressesOf(target), hostOf(target.record?.Login ?? '')];
-  const isOwn = (url: string): boolean => hosts.includes(unbracketHost(new URL(url).hostname));
+  const hosts = new Set([...addressesOf(target), hostOf(target.record?.Login ?? '')]);
+  const isOwn = (url: string): boolean => hosts.has(unbracketHost(new URL(url).hostname));
   const { address } = connectionOf(source);
   if (target.server === undefined || !isOwn(address)) return [];
   const saved = isAddressGiven(source) ? undefined : savedConnection(io.environment);

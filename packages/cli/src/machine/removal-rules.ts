@@ -9,11 +9,11 @@ export type Access = Machine | string;
 
 export function checkAccess(machine: Machine, target: RegionMachine): Access {
   const { destination, facts } = machine;
-  const ids = ['', facts.serverId, facts.nodeId];
+  const ids = new Set(['', facts.serverId, facts.nodeId]);
   // `leave` stops whichever agent has the role there, so it must not be a successor.
   const hasOther =
-    (facts.serverId !== '' && !ids.includes(target.server?.id ?? '')) ||
-    (facts.nodeId !== '' && !ids.includes(target.client?.id ?? ''));
+    (facts.serverId !== '' && !ids.has(target.server?.id ?? '')) ||
+    (facts.nodeId !== '' && !ids.has(target.client?.id ?? ''));
   if (hasOther || !isSameMachine(target, facts)) return `${destination} does not have its agents.`;
   return facts.current === '' ? `Steppe was installed on ${destination} by other means.` : machine;
 }
