@@ -37,6 +37,7 @@ async function listLiveServers(client: ApiClient): Promise<Parameters<typeof ser
 export async function readRegion(client: ApiClient): Promise<Region & { readonly servers: readonly Server[] }> {
   const members = await listLiveServers(client).catch(() => []);
   const nodes = await client.get('/v1/nodes').catch(() => []);
+  const records = await client.get('/v1/steppe/machines').catch(() => []);
   const { header, body } = await client.send('GET', '/v1/status/peers?stale');
   const aheadMs = Date.parse(header('date') ?? '') - Date.now();
   await readBody(body, MAX_REPLY_BYTES);
@@ -44,6 +45,7 @@ export async function readRegion(client: ApiClient): Promise<Region & { readonly
     servers: serversOf(members),
     serverNames: members.map(({ Name }) => Name.replace(/\.[^.]*$/, '')),
     nodeNames: nodes.filter(({ Status }) => Status === 'ready').map(({ Name }) => Name),
+    removedServers: records.filter(({ Removed }) => Removed).map(({ ServerID }) => ServerID),
     aheadMs,
   };
 }

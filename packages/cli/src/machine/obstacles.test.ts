@@ -4,7 +4,7 @@ import { findObstacles } from './obstacles.js';
 
 const FIRST = { isFirst: true, isServer: true, isClient: false };
 const CLIENT = { isFirst: false, isServer: false, isClient: true };
-const REGION = { serverNames: ['one'], nodeNames: ['two'], aheadMs: 0 };
+const REGION = { serverNames: ['one'], nodeNames: ['two'], removedServers: ['gone'], aheadMs: 0 };
 const USUAL = { hostName: 'one', kernel: 'Linux x86_64', glibc: '2.36', etcd: '3.4.23', offeredEtcd: '', codename: '' };
 const NO_ETCD = { lacks: new Set(['etcd']), etcd: '' };
 
@@ -54,4 +54,10 @@ test('its name must be valid, and free in its role', () => {
 test('its clock must agree with that of the servers', () => {
   expect(obstacles({ aheadMs: -120_000 }, CLIENT)).toContain('seconds behind');
   expect(obstacles({ aheadMs: 30_000 }, CLIENT)).toBe('');
+});
+
+test('a removed server must lose its data first', () => {
+  const roles = { ...FIRST, isFirst: false };
+  expect(obstacles({ server: {} as never, serverId: 'gone' }, roles)).toContain('-delete-data');
+  expect(obstacles({ server: {} as never, serverId: 'other' }, roles)).toBe('');
 });

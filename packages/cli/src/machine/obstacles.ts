@@ -20,10 +20,17 @@ const ETCD_OF_RELEASE = new Map([
   ['jammy', '3.3.25'],
 ]);
 
+const REMOVED: Problem = {
+  cause: 'The machine still has the data of a server that was removed from the region.',
+  remedy: 'Run `steppe leave -force -delete-data` there, and repeat this command.',
+};
+
 export interface Region {
   /** Of its live servers, without the region, and of its ready nodes. */
   readonly serverNames: readonly string[];
   readonly nodeNames: readonly string[];
+  /** The IDs of the servers that it keeps out. */
+  readonly removedServers: readonly string[];
   /** How far a server's clock is ahead of this workstation's; `NaN` if unknown. */
   readonly aheadMs: number;
 }
@@ -35,6 +42,7 @@ export function findObstacles(
   flags: RoleFlags,
   region?: Region,
 ): readonly Problem[] {
+  if (facts.server !== undefined && region?.removedServers.includes(facts.serverId) === true) return [REMOVED];
   const isNewServer = roles.isServer && facts.server === undefined;
   const storage = isNewServer ? findStorageObstacles(facts, roles, flags) : [];
   if ((facts.server ?? facts.client) !== undefined) return storage;
