@@ -22,7 +22,7 @@ import { extract, NEUTRAL, secureArchiveOf } from './stored-regions.js';
 const SETUP_FILE = /\.hcl$|\.pem$|-keys\/|connection\.json$/;
 /** The files that name the directory of the recording. */
 const HAS_PATHS = /^(server\/server|worker\/worker)\.hcl$|\/(cni|plugins)\/[\w-]+\.json$/;
-const ADDED_FIELDS = new Set(['regionId', 'dnsNamespaces', 'serversFile']);
+const ADDED_FIELDS = new Set(['outerAddress', 'closesPorts', 'regionId', 'dnsNamespaces', 'serversFile']);
 
 const asRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');
 

@@ -41,7 +41,7 @@ describe('the first server', () => {
 
   test('listens on its card if -address is that of NAT', async () => {
     const { flags } = await chooseForFounder(situation({ flags: { address: '198.51.100.5' } }));
-    expect(flags).toMatchObject({ address: '198.51.100.5', bind: '10.0.0.5' });
+    expect(flags).toEqual({ address: '198.51.100.5', bind: '10.0.0.5' });
   });
 
   test('prefers IPv4, and adds IPv6 only for a workstation that needs it', async () => {
@@ -71,7 +71,7 @@ describe('a machine that joins', () => {
   test.each(['client', 'server'] as const)('as a %s prefers the inner addresses', async (role) => {
     const given = situation({ reaches: ['10.0.0.1', '198.51.100.1'], reachedAt: ['10.0.0.5', '198.51.100.5'] });
     expect(await chooseForJoiner(given, inCloud, role)).toEqual({
-      flags: { 'outer-address': '198.51.100.5' },
+      flags: { address: '10.0.0.5', 'outer-address': '198.51.100.5' },
       via: { host: '10.0.0.1', port: 4646 },
     });
   });

@@ -92,8 +92,9 @@ function withBind(situation: Situation, inner: string | undefined): RoleFlags {
   return isOfNat && inner !== undefined ? { bind: inner, ...flags } : flags;
 }
 
+/** An `-address` that is the outer one says nothing about networks, unless `-outer-address` repeats it. */
 const withOuter = (flags: RoleFlags, outer: string | undefined): RoleFlags =>
-  outer === undefined ? flags : { 'outer-address': outer, ...flags };
+  outer === undefined || outer === flags.address ? flags : { 'outer-address': outer, ...flags };
 
 /** The flags of a machine that the others reach only at its outer address. */
 const atOuter = ({ flags, ...rest }: Situation, inner: string | undefined): RoleFlags =>
@@ -206,7 +207,7 @@ function serversBehindNat(servers: readonly Server[]): Problem {
     cause:
       'The machine reaches the servers only at their outer addresses, as through NAT, and they use the inner ones among themselves.',
     remedy: [
-      'Add it as a client, without -server. Or first move the servers to their outer addresses, one at a time:',
+      'Add it as a client, without -server. Or first move the servers to their outer addresses, one at a time. The ingress then also uses those for tasks on them:',
       ...commands,
     ].join('\n      '),
   };
@@ -219,7 +220,9 @@ async function tryMachine(situation: Situation, inner: string | undefined, role:
   if (!isUsable(address)) return { flags };
   const ports = role === 'server' ? [rpcPort, serfPort, etcdPort] : [PORT_OF_A_TASK];
   const closed = (await trials.findClosed('server', address, ports)) ?? [];
-  if (closed.length === 0) return { flags };
+  // Without -address, `join` would guess between the two.
+  const staying = outerAddress === '' ? flags : { address, ...flags };
+  if (closed.length === 0) return { flags: staying };
   const places = closed.map((port) => formatEndpoint({ host: address, port }));
   if (flags.address === undefined && outerAddress !== '') {
     const outside = (await trials.findClosed('server', outerAddress, ports)) ?? ports;
@@ -231,7 +234,7 @@ async function tryMachine(situation: Situation, inner: string | undefined, role:
   const nat = `Behind NAT, forward them too${address === outerAddress ? '' : flagsOfNat}.`;
   if (role === 'server') throw refusal({ cause, remedy: `Allow these ports in the firewalls. ${nat}` });
   return {
-    flags,
+    flags: staying,
     warning: `${cause} The client works without that, but an ingress and tasks on other nodes need the ports of its tasks, 20000 to 32000. Allow them in the firewalls. ${nat}`,
   };
 }

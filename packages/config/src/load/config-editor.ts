@@ -2,6 +2,7 @@ import { parseHcl1, type Hcl1Value, type Position } from '@steppe/hcl';
 
 const QUOTED = /^"(?:[^"\\]|\\.)*"/;
 const LIST_ITEM = /^"(?:[^"\\]|\\.)*" *,? */;
+const OWN_LINE = /^\w+ *= *(?:"[^"]*"|\w+)$/;
 const SWITCH = /^(?:"\w*"|\w+)/;
 const OPENING = /^[[{]/;
 
@@ -37,6 +38,13 @@ export class ConfigEditor {
   setSwitch(path: string, isOn: boolean): void {
     if (!this.has(path)) this.#add(path, `= ${isOn}`);
     for (const { at } of this.#find(path).toReversed()) this.#splice(at, SWITCH, String(isOn));
+  }
+
+  /** Deletes a setting that has a line of its own. */
+  unset(path: string): void {
+    const lines = new Set(this.#find(path).map(({ at }) => at.line - 1));
+    const isKept = (line: string, index: number): boolean => !lines.has(index) || !OWN_LINE.test(line.trim());
+    this.#text = this.#text.split('\n').filter(isKept).join('\n');
   }
 
   /** Puts items at the start of a list, and removes the obsolete ones. */

@@ -16,7 +16,13 @@ test.each([
   ['on the same machine', behindNat, behindNat, '10.1.0.5'],
   ['in another cloud', inside, behindNat, '192.0.2.5'],
   ['beside the servers, from another cloud', behindNat, inside, '192.0.2.1'],
-  ['beside the servers, from a public address', node('203.0.113.1'), inside, '192.0.2.1'],
+  ['beside the servers, from a public address', node('203.0.113.1', '203.0.113.1'), inside, '192.0.2.1'],
+  [
+    'from a neighbour that only advertises a public address',
+    node('10.0.0.2', undefined, '192.0.2.2'),
+    inside,
+    '10.0.0.1',
+  ],
   ['without an outer address', behindNat, node('10.0.0.2'), '10.0.0.2'],
   ['whose node claims a local outer address', behindNat, node('10.0.0.2', '127.0.0.1'), '10.0.0.2'],
 ])('the ingress reaches an instance %s', (_, ingress, own, expected) => {

@@ -1,7 +1,7 @@
 import type { Node, StoredService } from '@steppe/domain';
 import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
-import { isPrivateAddress, unbracketHost } from '@steppe/values/internal';
+import { unbracketHost } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 
 type Place = Pick<Node, 'attributes' | 'httpAddress'>;
@@ -12,13 +12,11 @@ export function outerAddressOf({ attributes }: Place): string | undefined {
   return isIP(address) === 0 || /^(?:127\.|0\.|169\.254\.|[0:]|fe[89ab].:)|%/i.test(address) ? undefined : address;
 }
 
-/** Whether it is outside the servers' network: it advertises its outer address, or has only a public one. */
-function isApart(node: Place): boolean {
-  const advertised = unbracketHost(node.httpAddress.replace(/:\d+$/, ''));
-  const outer = outerAddressOf(node);
-  if (outer !== undefined) return advertised === outer;
-  return isIP(advertised) !== 0 && !isPrivateAddress(advertised) && !/^(?:127\.|::1$)/.test(advertised);
-}
+/**
+ * Whether it is outside the servers' network: it advertises its outer address. A public address alone does not show that,
+ * because the node may share a private network with the others too.
+ */
+const isApart = (node: Place): boolean => unbracketHost(node.httpAddress.replace(/:\d+$/, '')) === outerAddressOf(node);
 
 /** The node on which the ingress runs, or is about to. */
 export function findIngressNode(reader: StateReader): Node | undefined {

@@ -7,7 +7,7 @@ const FOUNDING = `
   bootstrap_expect = 1
 `;
 
-const CLOSED_PORTS = `# The agent closes its ports to hosts that do not need them.
+const CLOSED_PORTS = `# With close_ports, the agent closes its ports to hosts that do not need them.
 close_ports = true
 `;
 
@@ -67,7 +67,7 @@ export const withoutFounding = (configuration: string): string => configuration.
 function advertiseBlock({ address, bind, outerAddress }: Settings): readonly string[] {
   const keys = bind !== address || isLoopback(address) ? ['http', 'rpc ', 'serf'] : [];
   const inner = keys.map((key) => `  ${key} = ${quote(address)}\n`).join('');
-  const outer = `  # Where hosts outside this machine's network reach it.\n  outer = ${quote(outerAddress)}\n`;
+  const outer = `  # The outer address is where hosts outside this machine's network reach it.\n  outer = ${quote(outerAddress)}\n`;
   return inner === '' && outerAddress === '' ? [] : [`advertise {\n${inner}${outerAddress === '' ? '' : outer}}\n`];
 }
 

@@ -47,3 +47,7 @@ test('a client in another network advertises an outer address that it was given,
   expect(judgeNat({ ...facts, settings: withOuter })).toEqual({ settings: { ...withOuter, address: OUTER } });
   expect(judgeNat(facts)).toEqual({ settings, warning: expect.stringContaining(`-outer-address=${OUTER}`) });
 });
+
+test('a client that reaches the servers only from outside records its own address as the outer one', () => {
+  expect(judgeNat({ ...FLAT, ...OUTSIDE, role: 'client', source: INNER }).settings.outerAddress).toBe(INNER);
+});

@@ -52,7 +52,8 @@ export function judgeNat(facts: NatFacts): NatVerdict {
   // The ingress recognizes a node in another network by this.
   if (outerAddress !== '' && !isWildcard(bind) && isTranslated)
     return { settings: { ...settings, address: outerAddress } };
-  if (!isTranslated) return { settings };
+  if (!isTranslated)
+    return { settings: detour === undefined ? settings : { ...settings, outerAddress: outerAddress || address } };
   const hint = `An ingress in another network reaches its tasks only if ${source} leads to this machine, and you repeat this command with -address=${source} -bind=${bind} -outer-address=${source}.`;
   return { settings, warning: `${cause} ${hint}` };
 }

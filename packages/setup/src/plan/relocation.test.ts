@@ -35,7 +35,7 @@ test('a repeated run changes the outer address and close_ports in both direction
   const closed = relocated(SETTINGS, { 'outer-address': OUTER, 'close-ports': true }, { ...NETWORK, canBind: true });
   const text = change('', SETTINGS, closed);
   expect(text).toMatch(/outer = "192.0.2.1"[^]*close_ports = true/);
-  expect(change(text, closed, SETTINGS)).toMatch(/outer = ""[^]*close_ports = false/);
+  expect(change(text, closed, SETTINGS)).not.toMatch(/outer|close_ports/);
 });
 
 test('a machine that advertises its outer address goes on with the new one', () => {
