@@ -18,9 +18,9 @@ const tutorial = readSteps('docs/start/secure-cluster.md').map((step) => ({
 }));
 const loss = tutorial.findIndex(({ heading }) => heading.endsWith('Lose a server'));
 
-/** Sends requests to the shop, and through each agent to the leader, until `~/stop` exists. */
+/** Sends requests to the shop, and through each agent to the leader, until `~/stop` exists. Clients refuse the workstation. */
 const LOAD = `
-  token=$(cat deploy.token)
+  token=$(cat /etc/steppe/server-keys/management.token)
   shop=$(steppe service info -t '{{ range . }}{{ .Address }}:{{ .Port }}{{ end }}' proxy)
   curl -fsS --retry 120 --retry-delay 1 --retry-all-errors -o /dev/null http://$shop/
   request() { curl -sS -o /dev/null -w '%{http_code}\\n' "$@" || true; }
@@ -28,7 +28,7 @@ const LOAD = `
     request http://$shop/
     for agent in server:11 server:12 server:13 client:21 client:22; do
       name=\${agent%:*}.global.nomad
-      request --cacert ~/.config/steppe/connection-ca.1.pem --resolve $name:4646:10.0.0.\${agent#*:} -H "X-Nomad-Token: $token" https://$name:4646/v1/jobs
+      request --cacert /etc/steppe/server-keys/ca.pem --resolve $name:4646:10.0.0.\${agent#*:} -H "X-Nomad-Token: $token" https://$name:4646/v1/jobs
     done
     sleep 0.2
   done; touch ~/stopped) > ~/load 2>&1 &`;
@@ -37,7 +37,7 @@ const LOAD = `
 async function untilRenewed(...agents: readonly number[]): Promise<void> {
   const serialOf = (agent: number): Promise<string> =>
     reader.on(
-      'workstation',
+      'server-2',
       `{ openssl s_client -connect 10.0.0.${agent}:4646 </dev/null 2>/dev/null || true; } | openssl x509 -noout -serial`,
     );
   const before = new Map<number, string>();
@@ -88,10 +88,10 @@ skipUnless(
       reader.on('server-1', 'steppe job run /run/shared/examples/shop/shop.hcl'),
       reader.on('workstation', 'steppe job run /run/shared/examples/shop/proxy.hcl'),
     ]);
-    await reader.on('workstation', LOAD);
+    await reader.on('server-1', LOAD);
     await untilRenewed(11, 12, 13, 21, 22);
-    await reader.on('workstation', 'touch ~/stop; until [ -e ~/stopped ]; do sleep 0.1; done');
-    expect(await reader.on('workstation', 'sort -u ~/load')).toBe('200\n');
+    await reader.on('server-1', 'touch ~/stop; until [ -e ~/stopped ]; do sleep 0.1; done');
+    expect(await reader.on('server-1', 'sort -u ~/load')).toBe('200\n');
   });
 
   test('refuses expired, revoked and wrong-role tokens, and leaves no files', async () => {
@@ -116,7 +116,9 @@ skipUnless(
   });
 
   test('sends no token to a client agent, or to a server with another CA', async () => {
-    expect(await reader.refused('spare', 'steppe join 10.0.0.21 SERVER_TOKEN')).toContain('10.0.0.21:4646');
+    expect(await reader.refused('server-2', 'steppe join -dir=/root/second 10.0.0.21 SERVER_TOKEN')).toContain(
+      '10.0.0.21:4646',
+    );
     await reader.on('spare', 'HOME=/root/other steppe init -dir=/root/other -http-port=5646 > /dev/null');
     expect(await reader.refused('spare', 'steppe join 10.0.0.30:5646 CLIENT_TOKEN')).toContain(
       'has another CA than the one that the token pins',

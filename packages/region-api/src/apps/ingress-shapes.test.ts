@@ -92,9 +92,12 @@ test('an instance gets the outer address of its node when the node of the ingres
   );
   await run('a', 'web', [rule('web')]);
   expect(routes()).toMatchObject({ Services: [{ Instances: [{ Address: '192.0.2.1' }] }] });
-  await region.addNode('n2', { httpAddress: '203.0.113.2:4646' });
+  await region.addNode('n2', {
+    httpAddress: '203.0.113.2:4646',
+    attributes: { [OUTER_ADDRESS_ATTRIBUTE]: '203.0.113.2' },
+  });
   expect(routes()).toMatchObject({ Services: [{ Instances: [{ Address: '198.51.100.1' }] }] });
-  expect(shapes.encodeRoutes(() => true, true)).toMatchObject({ NodeAddresses: ['198.51.100.1'] });
+  expect(shapes.encodeRoutes(() => true, true)).toMatchObject({ NodeAddresses: ['198.51.100.1', '203.0.113.2'] });
 });
 
 test('an app gets a domain when its owner in another namespace is gone', async () => {
