@@ -44,6 +44,12 @@ describe('the first server', () => {
     expect(flags).toEqual({ address: '198.51.100.5', bind: '10.0.0.5' });
   });
 
+  test('is refused with an -address that nothing leads to', async () => {
+    await expect(chooseForFounder(situation({ flags: { address: '10.0.0.77' } }))).rejects.toThrow(
+      'has 10.0.0.5, and not',
+    );
+  });
+
   test('prefers IPv4, and adds IPv6 only for a workstation that needs it', async () => {
     const both = { cards: ['2001:db8::5 192.0.2.5'], dialed: ['2001:db8::5'] };
     expect(await chooseForFounder(situation({ ...both, reachedAt: ['192.0.2.5', '2001:db8::5'] }))).toEqual({

@@ -84,12 +84,17 @@ function ownAddress({ sshAddress, addresses }: Situation): string | undefined {
   return isIPv4(sshAddress) ? sshAddress : (ipv4 ?? sshAddress);
 }
 
-/** An `-address` that no card has is that of NAT, which needs a `-bind`. */
+/** The outer address of NAT needs a `-bind`. Any other that no card has may be a mistake. */
 function withBind(situation: Situation, inner: string | undefined): RoleFlags {
-  const { flags, addresses } = situation;
-  const { address } = settingsOf(flags, { name: '', address: '' });
-  const isOfNat = isUsable(address) && addresses.length > 0 && !isOwn(address, situation);
-  return isOfNat && inner !== undefined ? { bind: inner, ...flags } : flags;
+  const { flags, addresses, dialed } = situation;
+  const { address, outerAddress } = settingsOf(flags, { name: '', address: '' });
+  if (!isUsable(address) || addresses.length === 0 || isOwn(address, situation) || flags.bind !== undefined)
+    return flags;
+  if (inner !== undefined && [outerAddress, ...dialed].includes(address)) return { ...flags, bind: inner };
+  throw refusal({
+    cause: `The machine has ${addresses.map((each) => each.address).join(', ')}, and not the -address ${address}.`,
+    remedy: 'Correct the flag, or leave it out. Behind NAT, also pass one of its addresses as -bind.',
+  });
 }
 
 /** An `-address` that is the outer one says nothing about networks, unless `-outer-address` repeats it. */

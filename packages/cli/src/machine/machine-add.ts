@@ -109,7 +109,8 @@ async function planAddition(
   const region = roles.isFirst ? undefined : await readRegion(client);
   refuseIfAny([
     ...(hasAgents(found) ? [] : findLackOfRoom(destination, facts)),
-    ...findObstacles(facts, roles, flags, region),
+    // `join` finds out whether it is a copy, or the machine that has the name.
+    ...findObstacles(facts, roles, flags, isCopy ? undefined : region),
   ]);
   if (roles.isFirst && Math.abs(facts.aheadMs) > MAX_SKEW_MS)
     warnTo(io)(

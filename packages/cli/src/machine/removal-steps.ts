@@ -42,7 +42,7 @@ function clientSteps(removal: Removal): readonly Step[] {
     ...leaveSteps('client', isUp(node), removal),
     node.state !== 'evicted' && {
       text: 'evict its node, which ends its access for good',
-      run: () => evictNode(client, node.id, { flags: {}, io }),
+      run: () => evictNode(client, node.id, { flags: {}, io, isStopped: removal.machine?.facts.client !== undefined }),
     },
   ].filter((step) => step !== false);
 }

@@ -36,9 +36,10 @@ export async function findTargets(workstation: Workstation): Promise<Targets> {
   const members = inventory.filter((machine) => !gone.includes(machine));
   const chosen = await mapLimit(members, 8, (machine) => chooseDestination(machine, own, workstation));
   // Release 0.5.0 has recorded neither destinations nor outer addresses, so only a login tells where these lead.
-  const unplaced = chosen.includes(undefined)
-    ? own.filter((each) => !inventory.some((machine) => leadsTo(each, machine)))
-    : [];
+  const unlisted = own.filter((each) => !inventory.some((machine) => leadsTo(each, machine)));
+  const unplaced = chosen.includes(undefined) ? unlisted : [];
+  for (const { given } of unlisted.filter((each) => !unplaced.includes(each)))
+    warnTo(io)(`Skipping ${given}: the region does not list it. Name it to upgrade it.`);
   return {
     destinations: [...new Set([...chosen.flatMap((each) => each ?? []), ...unplaced.map(({ given }) => given)])],
     expected: new Map(members.map((machine, index) => [machine, chosen[index]])),

@@ -39,14 +39,18 @@ export const nodeEvict = defineCommand({
 export async function evictNode(
   client: ApiClient,
   id: string,
-  { flags, io }: { readonly flags: FlagValues<typeof OUTPUT_FLAGS>; readonly io: CliIo },
+  {
+    flags,
+    io,
+    isStopped = false,
+  }: { readonly flags: FlagValues<typeof OUTPUT_FLAGS>; readonly io: CliIo; readonly isStopped?: boolean },
 ): Promise<void> {
   const eviction = await withErrorPrefix('Error evicting node: ', () =>
     sendSteppeOnly('evictions', () => client.put('/v1/node/{id}/evict', { id })),
   );
   const describe = async (): Promise<string> => {
     const advice = await mapLimit(eviction.Exposures, 8, (each) => adviceFor(each, client));
-    return `${[...summary(eviction), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
+    return `${[...summary(eviction, isStopped), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
   };
   io.writeOut(formatted(flags, eviction) ?? (await describe()));
   for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
@@ -62,11 +66,11 @@ async function adviceFor({ Kind, Namespace: namespace, Name }: NodeExposure, cli
     : REMEDIES[Kind];
 }
 
-function* summary(eviction: NodeEviction): Generator<string> {
+function* summary(eviction: NodeEviction, isStopped: boolean): Generator<string> {
   const { Name, NodeID, EvictTime, Certificate, RevokedJoinTokens, AdmissionKnown } = eviction;
   yield `Node ${goQuote(Name)} (${NodeID}) was evicted at ${formatTime(EvictTime)}.`;
   yield `The servers refuse its secret${Certificate === 'revoked' ? ', its certificate' : ''} and the tokens of its tasks.`;
-  yield 'Its work is rescheduled, but its tasks may run until you stop the machine.';
+  if (!isStopped) yield 'Its work is rescheduled, but its tasks may run until you stop the machine.';
   if (RevokedJoinTokens.length === 0) return;
   yield `Revoked join tokens: ${RevokedJoinTokens.join(', ')}. Their other nodes stay; check them with \`steppe join-token list\`.`;
   if (!AdmissionKnown) yield 'There is no record of the token that admitted it, so these are all that could have.';

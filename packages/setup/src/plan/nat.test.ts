@@ -30,9 +30,11 @@ test.each<[string, Partial<NatFacts>]>([
   expect(judgeNat({ ...FLAT, ...facts })).toEqual({ settings: facts.settings ?? settings });
 });
 
-test('a server behind NAT is refused with the flags that work, unless it insists on its address', () => {
-  expect(judgeNat({ ...FLAT, source: OUTER }).problem?.remedy).toContain(`-address=${OUTER} -bind=${INNER}`);
-  expect(judgeNat({ ...FLAT, source: OUTER, isAddressGiven: true })).toEqual({ settings, warning: expect.any(String) });
+test('a server behind NAT is warned, with the flags that work', () => {
+  expect(judgeNat({ ...FLAT, source: OUTER })).toEqual({
+    settings,
+    warning: expect.stringContaining(`-address=${OUTER} -bind=${INNER}`),
+  });
 });
 
 test.each([

@@ -40,13 +40,9 @@ export function judgeNat(facts: NatFacts): NatVerdict {
   const cause = `The servers see this machine come from ${source}, not from ${address}, so it is behind NAT.`;
   if (role === 'server') {
     if (!isTranslated || !isInside) return { settings };
-    const remedy = `If ${source} leads to this machine, pass -address=${source} -bind=${bind} -outer-address=${source}. If the servers do reach ${address}, pass -address=${address}.`;
-    return isAddressGiven
-      ? {
-          settings,
-          warning: `${cause} Unless they reach ${address}, it cannot join: then pass -address=${source} -bind=${bind}.`,
-        }
-      : { settings, problem: { cause, remedy } };
+    // A gateway may route both ways and still translate, so this is no refusal.
+    const remedy = `Unless they reach ${address}, it cannot join: then repeat this command with -address=${source} -bind=${bind} -outer-address=${source}.`;
+    return { settings, warning: `${cause} ${remedy}` };
   }
   if (isAddressGiven || (isInside && !isTranslated)) return { settings };
   // The ingress recognizes a node in another network by this.

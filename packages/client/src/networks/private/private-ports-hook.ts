@@ -3,7 +3,7 @@ import type { AllocHookContext, AttachedHook } from '../../hooks/allocation-hook
 import { RUNNER_EVENTS } from '../../task-events.js';
 import { privatePortsOf, type PrivatePorts } from './private-ports.js';
 
-const EARLIER_SERVERS = 'its servers are older than 0.6.0';
+const EARLIER_SERVERS = 'its servers are older than 0.6.0, or an extension has replaced its link to them';
 
 /** Closes the private ports of an allocation before its network and its tasks exist, or says why they are open. */
 export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePorts): AttachedHook | undefined {

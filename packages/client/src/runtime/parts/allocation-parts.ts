@@ -1,3 +1,4 @@
+import { SteppeError } from '@steppe/values';
 import type { NodeRegistration } from '@steppe/domain';
 import { collectByKey, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import type { NodeNetworks } from '../../alloc/alloc-network.js';
@@ -134,10 +135,14 @@ export function createAllocations(parts: AllocationParts): Allocations {
   return allocations;
 }
 
+/** A link of an extension may lack the query. The tasks then say that their ports are open. */
+const withoutAddresses = (): Promise<never> =>
+  Promise.reject(new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'the link has no addresses'));
+
 function createPrivatePorts(parts: AllocationParts, runners: () => readonly AllocRunner[]): PrivatePorts | undefined {
   const { allocLink, identity, servers, region, storage, clock } = parts;
-  const read = allocLink?.addresses;
-  if (read === undefined) return undefined;
+  if (allocLink === undefined) return undefined;
+  const read = allocLink.addresses ?? withoutAddresses;
   const logger = parts.logger.named('network');
   const privatePorts = new PrivatePorts({
     filter: new PortFilter({ table: privateTableOf(identity.id), refusal: 'drop' }, { clock, logger }),
