@@ -30,7 +30,7 @@ async function join(machine: string, role: string, server: number): Promise<stri
 async function powerCycle(machine: string, change = ':'): Promise<void> {
   await reader.on(machine, 'systemctl poweroff');
   await reader.powerOn(machine);
-  await reader.on(machine, `nft flush ruleset; rm -f /run/*.pid; ${change}`);
+  await reader.on(machine, `nft flush ruleset; ${change}`);
 }
 
 const moveTo = (last: number): string =>

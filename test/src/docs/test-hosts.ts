@@ -70,7 +70,8 @@ export class Host {
 
   async powerOn(): Promise<void> {
     const enter = ['nsenter', `--target=${this.machine.pid}`, '--net', '--mount', '--uts'];
-    this.#processes = await hold([...enter, 'unshare', ...OWN_PROCESSES, '--mount-proc'], '');
+    // Other processes get the IDs that the stand-in for systemctl has noted.
+    this.#processes = await hold([...enter, 'unshare', ...OWN_PROCESSES, '--mount-proc'], 'rm -f /run/*.pid');
   }
 
   async powerOff(): Promise<void> {

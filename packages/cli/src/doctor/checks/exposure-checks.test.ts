@@ -20,7 +20,7 @@ function judge(...machines: readonly Machine[]): readonly string[] {
       settings: {
         value: { nodeId: address, memberName: '', publicAddresses, openAddresses: isOpen ? publicAddresses : [] },
       },
-      attributes: { value: { 'nomad.private_ports': enforces } },
+      attributes: { value: { 'nomad.private_ports': enforces, 'unique.network.outer-address': outer } },
       ...(outer !== undefined && { taskPorts: { value: ports } }),
     };
   });

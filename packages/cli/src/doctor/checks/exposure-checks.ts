@@ -1,5 +1,5 @@
 import type { NodeListStub } from '@steppe/api';
-import { PRIVATE_PORTS_META, privatePortsProblem } from '@steppe/domain/internal';
+import { PRIVATE_PORTS_META, privatePortsProblem, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
 import { isPublicAddress } from '@steppe/values/internal';
 import type { AgentFacts, AgentSettings } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
@@ -76,14 +76,19 @@ function judgeTraffic(region: RegionFacts, { nodeId }: AgentSettings, agent: Age
   const nodes = (valueOf(region.nodes) ?? []).filter(({ Status }) => Status !== 'down');
   const own = nodes.find(({ ID }) => ID === nodeId);
   const others = nodes.filter(({ Address }) => Address !== own?.Address);
-  const hasIngress = ({ ID }: NodeListStub): boolean =>
-    region.agents.some(
-      (each) => valueOf(each.settings)?.nodeId === ID && portsOf(each).some(({ isOfIngress }) => isOfIngress),
-    );
+  const agentOf = ({ ID }: NodeListStub): AgentFacts | undefined =>
+    region.agents.find((each) => valueOf(each.settings)?.nodeId === ID);
+  const ingress = region.agents.filter((each) => portsOf(each).some(({ isOfIngress }) => isOfIngress));
+  const ingressIds = new Set(ingress.map(({ settings }) => valueOf(settings)?.nodeId));
+  const outerOf = (node: NodeListStub): string => {
+    const { attributes } = agentOf(node) ?? {};
+    return (attributes && valueOf(attributes)?.[OUTER_ADDRESS_ATTRIBUTE]) ?? '';
+  };
   // Between networks, the ingress takes the outer address of a node whose services have a private one.
-  const isRoutedOutside = others.some(
-    (node) => [node, own].some((end) => isPublicAddress(end?.Address ?? '')) && hasIngress(node),
-  );
+  const isRoutedOutside =
+    own !== undefined &&
+    isPublicAddress(outerOf(own)) &&
+    others.some((node) => ingressIds.has(node.ID) && [node, own].some((end) => end.Address === outerOf(end)));
   const services = portsOf(agent).filter(
     ({ isService, isOfIngress, address }) => isService && !isOfIngress && (isRoutedOutside || isPublicAddress(address)),
   );
