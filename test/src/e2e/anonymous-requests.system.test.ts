@@ -92,6 +92,7 @@ const READS_SMALL_BODY = [
   '/v1/acl/oidc/auth-url',
   '/v1/acl/oidc/complete-auth',
   '/v1/acl/token/onetime/exchange',
+  '/v1/join/admit',
   '/v1/search',
   '/v1/search/fuzzy',
 ];

@@ -13,6 +13,8 @@ const QUICK_START_OF_NODE_20 = [
   '--interrupt-budget=500000',
   // With a random seed, a third of the agents crash after V8 has read their saved code.
   '--hash-seed=7',
+  // V8 can also damage its heap if it reads saved code while another thread sweeps.
+  '--no-concurrent-sweeping',
   '--expose-internals',
   '--disable-warning=internal/test/binding',
   preload('program-cache'),

@@ -84,9 +84,18 @@ describe('a machine that joins', () => {
 
   test('as a client outside takes the outer address of a server', async () => {
     expect(await chooseForJoiner(situation({ ...outside, reaches: ['198.51.100.1'] }), inCloud, 'client')).toEqual({
-      flags: {},
+      flags: { address: '203.0.113.5', 'outer-address': '203.0.113.5' },
       via: { host: '198.51.100.1', port: 4646 },
     });
+  });
+
+  test.each([
+    [['198.51.100.1', '10.0.0.1'], '10.0.0.5'],
+    [['198.51.100.1'], '198.51.100.5'],
+  ])('that reaches %j of a server which advertises its NAT takes the address %s', async (reaches, address) => {
+    const given = situation({ reaches, reachedAt: ['10.0.0.5', '198.51.100.5'] });
+    const { flags } = await chooseForJoiner(given, servers('198.51.100.1', { inner_addr: '10.0.0.1' }), 'client');
+    expect(flags.address).toBe(address);
   });
 
   test.each(['client', 'server'] as const)('as a %s behind its own NAT takes its outer address', async (role) => {

@@ -1,4 +1,4 @@
-import { CLOSED_PORTS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { lookUpHost } from '@steppe/runtime/internal';
 import {
   formatEndpoint,
@@ -26,6 +26,8 @@ export interface Server {
   /** Its ports for RPC and gossip; none if it admits only the region's machines there. */
   readonly ports: readonly number[];
   readonly outer: string | undefined;
+  /** Its API on the card, if it advertises the address of NAT. */
+  readonly bound: Endpoint | undefined;
 }
 
 /** What is known before any connection is tried. */
@@ -72,7 +74,8 @@ export function serversOf(
     const api = parseEndpoint(Tags?.['https_addr'] ?? '');
     const ports = Tags?.[CLOSED_PORTS_TAG] === undefined ? [Number(Tags?.['port']), Port] : [];
     const outer = parseEndpoint(Tags?.[OUTER_ADDRESS_TAG] ?? '', 1)?.host;
-    return api === undefined ? [] : [{ name: Name, api, ports, outer }];
+    const bound = parseEndpoint(Tags?.[INNER_ADDRESS_TAG] ?? '', api?.port);
+    return api === undefined ? [] : [{ name: Name, api, ports, outer, bound }];
   });
 }
 
@@ -152,14 +155,18 @@ export async function chooseForJoiner(
     situation.dialed.find(
       (each) => !isOwn(each, situation) || (mayBeOnCard && each !== inner && isPrivateAddress(inner ?? each)),
     );
-  const known = { ...situation, flags: withOuter(flags, outer) };
-  const choice = await tryMachine(way.isInner ? known : { ...known, flags: atOuter(known, inner) }, inner, role);
+  const isOutside = role === 'client' && !open.some(({ isNear }) => isNear);
+  const known = { ...situation, flags: withOuter(flags, outer ?? (isOutside ? inner : undefined)) };
+  const choice = await tryMachine(isOutside ? { ...known, flags: atOuter(known, inner) } : known, inner, role);
   return { ...choice, via: way.api };
 }
 
 interface Way {
   readonly api: Endpoint;
+  /** Whether the servers use this address among themselves. */
   readonly isInner: boolean;
+  /** Whether the machine is in the network of that server. */
+  readonly isNear: boolean;
   readonly closed: readonly Endpoint[];
   readonly source: string;
 }
@@ -170,22 +177,25 @@ async function tryServers(
   servers: readonly Server[],
   needsGossip: boolean,
 ): Promise<readonly Way[] | undefined> {
-  const at = (host: string | undefined, { api, ports }: Server) => {
+  const at = (host: string | undefined, { api, ports, bound }: Server) => {
     if (host === undefined) return [];
     const others = ports.slice(0, needsGossip ? 2 : 1).map((port) => ({ host, port }));
-    return [{ api: { host, port: api.port }, others, isInner: host === api.host }];
+    return [{ api: { host, port: api.port }, others, bound, isInner: host === api.host }];
   };
   const ways = [
     ...servers.flatMap((each) => at(each.api.host, each)),
     ...servers.flatMap((each) => at(each.outer, each)),
   ];
   const reached =
-    ways.length === 0 ? undefined : await trials.dial(ways.flatMap(({ api, others }) => [api, ...others]));
+    ways.length === 0
+      ? undefined
+      : await trials.dial(ways.flatMap(({ api, others, bound }) => [api, ...others, ...(bound ? [bound] : [])]));
   return (
     reached &&
-    ways.map(({ api, others, isInner }) => ({
+    ways.map(({ api, others, bound, isInner }) => ({
       api,
       isInner,
+      isNear: isInner && (bound === undefined || reached.has(bound)),
       closed: [api, ...others].filter((target) => !reached.has(target)),
       source: reached.get(api) ?? '',
     }))

@@ -23,6 +23,7 @@ test.each([
     inside,
     '10.0.0.1',
   ],
+  ['whose node only advertises a public address', behindNat, node('10.0.0.2', undefined, '192.0.2.2'), '192.0.2.2'],
   ['without an outer address', behindNat, node('10.0.0.2'), '10.0.0.2'],
   ['whose node claims a local outer address', behindNat, node('10.0.0.2', '127.0.0.1'), '10.0.0.2'],
 ])('the ingress reaches an instance %s', (_, ingress, own, expected) => {

@@ -1,7 +1,7 @@
 import type { Node, StoredService } from '@steppe/domain';
 import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
 import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
-import { unbracketHost } from '@steppe/values/internal';
+import { isPublicAddress, unbracketHost } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 
 type Place = Pick<Node, 'attributes' | 'httpAddress'>;
@@ -12,11 +12,17 @@ export function outerAddressOf({ attributes }: Place): string | undefined {
   return isIP(address) === 0 || /^(?:127\.|0\.|169\.254\.|[0:]|fe[89ab].:)|%/i.test(address) ? undefined : address;
 }
 
+const advertisedBy = ({ httpAddress }: Place): string => unbracketHost(httpAddress.replace(/:\d+$/, ''));
+
+/** A node behind NAT may only advertise its public address, without recording it as the outer one. */
+const reachedAt = (node: Place): string | undefined =>
+  outerAddressOf(node) ?? (isPublicAddress(advertisedBy(node)) ? advertisedBy(node) : undefined);
+
 /**
  * Whether it is outside the servers' network: it advertises its outer address. A public address alone does not show that,
  * because the node may share a private network with the others too.
  */
-const isApart = (node: Place): boolean => unbracketHost(node.httpAddress.replace(/:\d+$/, '')) === outerAddressOf(node);
+const isApart = (node: Place): boolean => advertisedBy(node) === outerAddressOf(node);
 
 /** The node on which the ingress runs, or is about to. */
 export function findIngressNode(reader: StateReader): Node | undefined {
@@ -30,7 +36,7 @@ export function findIngressNode(reader: StateReader): Node | undefined {
 export function routedAddress({ address }: Pick<StoredService, 'address'>, node?: Place, ingress?: Place): string {
   if (node === undefined || ingress === undefined || address !== node.attributes['unique.network.ip-address'])
     return address;
-  const outer = outerAddressOf(node);
-  const isElsewhere = outer !== outerAddressOf(ingress) && (isApart(node) || isApart(ingress));
+  const outer = reachedAt(node);
+  const isElsewhere = outer !== reachedAt(ingress) && (isApart(node) || isApart(ingress));
   return isElsewhere ? (outer ?? address) : address;
 }

@@ -3,6 +3,7 @@ import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/
 import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { isPublicAddress } from '@steppe/values/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
@@ -30,7 +31,9 @@ export const membershipModule = new ContainerModule(({ bind }) => {
       const { server, ports } = config;
       const directory = serverDir(config);
       const advertisesOuter =
-        addresses.gossipHost === config.advertise.outer && !/^[0.:]+$/.test(config.addresses.serf);
+        (addresses.gossipHost === config.advertise.outer || isPublicAddress(addresses.gossipHost)) &&
+        addresses.gossipHost !== config.addresses.serf &&
+        !/^[0.:]+$/.test(config.addresses.serf);
       return {
         name: memberName(identity),
         host: config.addresses.serf,

@@ -87,7 +87,7 @@ function judgeTraffic(region: RegionFacts, { nodeId }: AgentSettings, agent: Age
   // Between networks, the ingress takes the outer address of a node whose services have a private one.
   const isRoutedOutside =
     own !== undefined &&
-    isPublicAddress(outerOf(own)) &&
+    isPublicAddress(outerOf(own) || own.Address) &&
     others.some((node) => ingressIds.has(node.ID) && [node, own].some((end) => end.Address === outerOf(end)));
   const services = portsOf(agent).filter(
     ({ isService, isOfIngress, address }) => isService && !isOfIngress && (isRoutedOutside || isPublicAddress(address)),
