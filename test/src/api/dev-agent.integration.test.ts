@@ -100,7 +100,9 @@ describe('self', () => {
     const self = await get<SelfWire>('/v1/agent/self');
     expect(Object.keys(self.config)).toContain('ACL');
     expect(self.member.Name).not.toBe('');
-    expect(Object.keys(self.stats).toSorted()).toEqual(['client', 'nomad', 'raft', 'runtime', 'serf', 'state']);
+    // Only a machine with a public address has that section.
+    const sections = Object.keys(self.stats).filter((name) => name !== 'exposure');
+    expect(sections.toSorted()).toEqual(['client', 'nomad', 'raft', 'runtime', 'serf', 'state']);
   });
 
   test('every statistic is a correct string', async () => {
