@@ -173,7 +173,7 @@ test('every operation that changes something requires a permission', () => {
       '/v1/acl/oidc/auth-url',
       '/v1/acl/oidc/complete-auth',
       // The body has the credential: a join token, the secret of a node, or a signature with a certificate's key.
-      '/v1/join/admit',
+      '/v1/steppe/admission',
       '/v1/join/enroll',
       '/v1/join/renew',
       // These change nothing: their object is missing or not supported.

@@ -101,7 +101,7 @@ describe('self', () => {
     expect(Object.keys(self.config)).toContain('ACL');
     expect(self.member.Name).not.toBe('');
     // Only a machine with a public address has that section.
-    const sections = Object.keys(self.stats).filter((name) => name !== 'exposure');
+    const sections = Object.keys(self.stats).filter((name) => name !== 'steppe.exposure');
     expect(sections.toSorted()).toEqual(['client', 'nomad', 'raft', 'runtime', 'serf', 'state']);
   });
 

@@ -11,7 +11,7 @@ export const OPEN_ROUTES: readonly string[] = [
   '/ui/*',
   '/v1/agent/health',
   '/v1/client/allocation/:id/pause',
-  '/v1/join/admit',
+  '/v1/steppe/admission',
   '/v1/join/ca',
   '/v1/join/enroll',
   '/v1/join/renew',

@@ -92,9 +92,9 @@ const READS_SMALL_BODY = [
   '/v1/acl/oidc/auth-url',
   '/v1/acl/oidc/complete-auth',
   '/v1/acl/token/onetime/exchange',
-  '/v1/join/admit',
   '/v1/search',
   '/v1/search/fuzzy',
+  '/v1/steppe/admission',
 ];
 
 test.each([

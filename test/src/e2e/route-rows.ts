@@ -136,7 +136,7 @@ export const ROUTE_ROWS: readonly Row[] = [
   { path: '/v1/join/status/none', status: 200, shows: 'does not know this agent' },
   { path: '/v1/join/ca', status: 400, shows: 'only by HTTPS' },
   { method: 'PUT', path: '/v1/join/enroll', status: 400, shows: 'only by HTTPS' },
-  { method: 'PUT', path: '/v1/join/admit', status: 400, shows: 'Signature are required' },
+  { method: 'PUT', path: '/v1/steppe/admission', status: 400, shows: 'Signature are required' },
   { method: 'PUT', path: '/v1/join/renew', status: 400, shows: 'only by HTTPS' },
   { path: '/v1/operator/ca/rotation', status: 400, shows: 'tls.rpc is off' },
   { method: 'PUT', path: '/v1/operator/ca/rotation', body: '{}', status: 400, shows: 'replaces' },

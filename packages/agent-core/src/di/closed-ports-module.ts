@@ -36,7 +36,7 @@ export const closedPortsModule = new ContainerModule(({ bind }) => {
     ({ config, ...deps }) => new AdmissionRoutes({ ...deps, region: config.region }),
   );
   provide(bind(StatsSection), { config: AgentConfig, ports: ClosedPorts }, ({ config, ports }) => ({
-    name: 'exposure',
+    name: reservedName('exposure'),
     read: () => {
       const own = machineInterfaces().map(({ address }) => address);
       const { publicAddresses, listening } = exposureOf(config, own);

@@ -6481,10 +6481,6 @@ export interface Paths {
       reply: NewJoinToken;
     };
   };
-  '/v1/join/admit': {
-    /** Admit the caller's address to the closed ports of this server for ten minutes. */
-    put: { parameters: {}; body: AdmissionRequest; reply: Admission };
-  };
   '/v1/join/ca': {
     /** Read a server's CAs, time, region and version before joining. */ get: { parameters: {}; reply: JoinCA };
   };
@@ -7304,6 +7300,10 @@ export interface Paths {
       };
       reply: readonly string[];
     };
+  };
+  '/v1/steppe/admission': {
+    /** Admit the caller's address to the closed ports of this server for ten minutes. */
+    put: { parameters: {}; body: AdmissionRequest; reply: Admission };
   };
   '/v1/steppe/app/{name}': {
     /** Read an app with its releases. */

@@ -1,5 +1,6 @@
 import type { AssignedAllocation, NodeRegistration, Task } from '@steppe/domain';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import { reservedName } from '@steppe/values/internal';
 import type { AllocationHook, AllocHookContext, ServicesHealth } from '../hooks/allocation-hook.js';
 import { AttachedHooks } from '../hooks/attached-hooks.js';
 import { DirectoriesHook } from '../hooks/directories-hook.js';
@@ -162,7 +163,7 @@ export class AllocParts {
       { name: 'identity', attach: () => this.identity },
       { name: 'alloc_dir', attach: (allocation) => new DirectoriesHook(allocation, deps) },
       {
-        name: 'private_ports',
+        name: reservedName('private_ports'),
         attach: (allocation) => deps.privatePorts && privatePortsHook(allocation, deps.privatePorts),
       },
       { name: 'network', attach: (allocation) => new NetworkHook(allocation, deps) },

@@ -141,7 +141,7 @@ export const CniFingerprinter = token<core.Fingerprinter>('@steppe/client/CniFin
 /** The built-in fingerprinter `nomad`. */
 export const NomadFingerprinter = token<core.Fingerprinter>('@steppe/client/NomadFingerprinter');
 
-/** The built-in fingerprinter `private_ports`. */
+/** The built-in fingerprinter `steppe.private_ports`. */
 export const PrivatePortsFingerprinter = token<core.Fingerprinter>('@steppe/client/PrivatePortsFingerprinter');
 
 /** The built-in fingerprinter `host`. */

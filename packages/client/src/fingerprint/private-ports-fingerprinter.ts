@@ -1,6 +1,7 @@
 import { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, PRIVATE_PORTS_ATTRIBUTE } from '@steppe/domain/internal';
 import { SystemClock, type Clock } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
+import { reservedName } from '@steppe/values/internal';
 import { networkInterfaces } from 'node:os';
 import { runProgram } from '../host/run-program.js';
 import { readLinks } from '../networks/links.js';
@@ -12,7 +13,7 @@ const INTERVAL_MS = 10_000;
 
 /** Whether the node enforces private ports, and the addresses from which it may connect to those of other nodes. */
 export class PrivatePortsFingerprinter implements Fingerprinter {
-  readonly name = 'private_ports';
+  readonly name = reservedName('private_ports');
   readonly #clock: Clock;
   /** The interfaces as they were when the addresses were last listed. */
   #seen = '';

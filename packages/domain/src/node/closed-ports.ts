@@ -5,7 +5,7 @@ export const CLOSED_PORTS_TAG = 'closed_ports';
 export const CLOSED_PORTS_ATTRIBUTE = 'unique.network.closed-ports';
 
 /** Where a machine of the region asks a server to admit its address. */
-export const ADMISSION_PATH = '/v1/join/admit';
+export const ADMISSION_PATH = '/v1/steppe/admission';
 
 /** The nftables table of an agent, in the family `inet`. The port tells it from another agent on its machine. */
 export const closedPortsTable = (httpPort: number): string => `steppe-agent-${httpPort}`;

@@ -46,7 +46,7 @@ async function startCluster(
   const { port, raw: server } = await MockServer.start(undefined, { tls: { key, cert } });
   const reply = async (request: IncomingMessage): Promise<object> => {
     const common = { CA: keys.ca, Region: 'global', Time: new Date() };
-    if (request.url === '/v1/join/ca' || request.url === '/v1/join/admit') return common;
+    if (request.url === '/v1/join/ca' || request.url === '/v1/steppe/admission') return common;
     const Servers = [{ RPCAddress: `127.0.0.1:${port}`, GossipAddress: `127.0.0.1:${port}` }];
     if (request.method === 'GET') return { RegionID: id, EtcdClusterID: '', Problem: problems.shift() ?? '', Servers };
     const body = (await json(request)) as { Role?: AgentRole; CSR: string };

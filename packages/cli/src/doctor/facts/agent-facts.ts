@@ -117,7 +117,7 @@ const SELF = object({
     orphaned: object({ tables: text, cursors: text }),
     client: object({ node_id: text }),
     serf: object({ encrypted: text }),
-    exposure: object({ public_addresses: text, open_addresses: text }),
+    'steppe.exposure': object({ public_addresses: text, open_addresses: text }),
     tls: TLS_STATS,
     state: v.optional(STATE_STATS),
   }),
@@ -171,8 +171,8 @@ export async function readSettings(
       ...labelled('table', stats.orphaned.tables),
       ...labelled('cursor of subscriber', stats.orphaned.cursors),
     ],
-    publicAddresses: itemsOf(stats.exposure.public_addresses),
-    openAddresses: itemsOf(stats.exposure.open_addresses),
+    publicAddresses: itemsOf(stats['steppe.exposure'].public_addresses),
+    openAddresses: itemsOf(stats['steppe.exposure'].open_addresses),
   };
 }
 
