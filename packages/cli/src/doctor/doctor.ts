@@ -1,16 +1,16 @@
 import type { ConnectionOptions } from '@steppe/api/node';
-import { shorten, type FlagTable, type FlagValues } from '@steppe/values';
+import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
-import { CLIENT_FLAGS, defineCommand, findLiveConnection, UsageError, type Command } from '../shared/command.js';
+import { CLIENT_FLAGS, defineCommand, findLiveConnection, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { CHECKS } from './checks/all-checks.js';
 import { Deadline } from './facts/deadline.js';
 import { findInstallations } from './facts/installations.js';
 import { localConnection } from './facts/local-agent.js';
 import { collectMachineFacts, type DoctorProgram } from './facts/machine-facts.js';
 import { collectRegionFacts, NODE_SAMPLE } from './facts/region-facts.js';
 import { EXIT_CODES, groups, judge, type GroupedFinding, type Report } from './report.js';
+import { skippedChecks } from './skipped-checks.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -65,21 +65,6 @@ export const createDoctor = (program: DoctorProgram): Command =>
       return EXIT_CODES[report.status];
     },
   });
-
-/** @throws UsageError for a name that selects no check, or if no check remains */
-function skippedChecks(values: readonly string[]): ReadonlySet<string> {
-  const ids = CHECKS.map(({ id }) => id);
-  const names = values.flatMap((value) => value.split(',').map((name) => name.trim())).filter((name) => name !== '');
-  const skipped = new Set(
-    names.flatMap((name) => {
-      const selected = ids.filter((id) => id === name || id.startsWith(`${name}.`));
-      if (selected.length > 0) return selected;
-      throw new UsageError(`-skip: there is no check "${shorten(name)}". The checks are ${ids.join(', ')}`);
-    }),
-  );
-  if (skipped.size === ids.length) throw new UsageError('-skip leaves no check to run');
-  return skipped;
-}
 
 /** If nothing names an agent, the configuration on this machine says how to reach one. */
 async function chooseConnection(
