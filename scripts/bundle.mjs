@@ -202,9 +202,13 @@ if (isServer) {
     ...alone,
     metafile: true,
   });
-  // `steppe ingress enable` uploads this one.
-  const controller = await build({
-    entryPoints: { 'ingress-controller': '@steppe/apps/programs/ingress-controller' },
+  // The commands `enable` of `ingress`, `notifications` and `backups` each upload one of these.
+  const builtIn = await build({
+    entryPoints: {
+      'ingress-controller': '@steppe/apps/programs/ingress-controller',
+      'doctor-watch': '@steppe/cli/programs/doctor-watch',
+      'backup-run': '@steppe/cli/programs/backup-run',
+    },
     ...alone,
     nodePaths: ['../../packages/cli/node_modules'],
     ...compact,
@@ -212,7 +216,7 @@ if (isServer) {
     metafile: true,
     banner,
   });
-  metafiles.push(evaluator.metafile, helper.metafile, controller.metafile, await bundleConsole(`${OUT}/console`));
+  metafiles.push(evaluator.metafile, helper.metafile, builtIn.metafile, await bundleConsole(`${OUT}/console`));
 }
 // A running agent reads this to notice that it has been replaced.
 const { version } = JSON.parse(readFileSync('../../package.json', 'utf8'));

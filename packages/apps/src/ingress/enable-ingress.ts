@@ -1,12 +1,12 @@
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { errorMessage } from '@steppe/values';
-import { oneLine, withErrorPrefix } from '@steppe/values/internal';
-import { hashTree, sendUploads, uploadSource } from '#workstation';
+import { oneLine } from '@steppe/values/internal';
 import { registerJob } from '../apply/register-job.js';
+import { ensureNamespace, hasNamespace, hasSandbox } from '../built-in/built-in-job.js';
+import { listProgram, sendProgram } from '../built-in/program-files.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
-import { listController } from './controller-files.js';
 import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
@@ -45,7 +45,7 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   const { stored, place, node } = survey;
   const wanted = settingsFor(request, namespace, survey);
 
-  await ensureNamespace(client);
+  await ensureNamespace(client, INGRESS, 'The proxy of `steppe ingress`');
   const controller = await sendController(session, survey);
   await awaitStopped(session, node.ID);
   const situation = { ...survey, running: stored.job && (await findRunning(client)) };
@@ -74,15 +74,6 @@ async function surveyIngress(session: IngressSession, request: IngressRequest): 
   return { stored, place, earlier, node, isMove: stored.job !== undefined && place.volume?.NodeID !== node.ID };
 }
 
-const hasNamespace = async (client: ApiClient, name: string): Promise<boolean> =>
-  (await unlessMissing(client.get('/v1/namespace/{name}', { name }))) !== undefined;
-
-const ensureNamespace = (client: ApiClient): Promise<void> =>
-  withErrorPrefix(`Error creating the namespace ${INGRESS}: `, async () => {
-    const body = { Name: INGRESS, Description: 'The proxy of `steppe ingress`' };
-    if (!(await hasNamespace(client, INGRESS))) await client.put('/v1/namespace/{name}', { name: INGRESS }, body);
-  });
-
 /** Uploads the controller. `undefined` if the ingress has to do without, which is an error once it has had one. */
 async function sendController(
   { client, report }: Session,
@@ -96,17 +87,14 @@ async function sendController(
   };
   if ((await unlessMissing(client.get('/v1/steppe/ingress', {}))) === undefined)
     return without('the servers need an upgrade');
-  if (node.Attributes?.['driver.node.isolation']?.includes('sandbox') !== true)
-    return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
+  if (!hasSandbox(node)) return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
   let files;
   try {
-    files = listController();
+    files = listProgram({ packageName: '@steppe/apps', name: 'ingress-controller', from: import.meta.url });
   } catch (error) {
     return earlier?.controller ?? without(errorMessage(error));
   }
-  const upload = await hashTree('controller', files);
-  await sendUploads({ client, report: () => undefined }, [upload]);
-  return { source: uploadSource(upload), module: files.module, isIssuer: true };
+  return { ...(await sendProgram(client, files)), isIssuer: true };
 }
 
 /** Tries a Traefik that would replace a running one, and records its version. */

@@ -1,5 +1,7 @@
 import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
 import { INGRESS_META, PRIVATE_PORTS_META } from '@steppe/domain/internal';
+import { programTask } from '../built-in/built-in-job.js';
+import type { ShippedProgram } from '../built-in/program-files.js';
 import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
@@ -173,14 +175,8 @@ const traefikFields = (
   Resources: { CPU, MemoryMB },
 });
 
-const programFields = (
-  { source, module }: NonNullable<IngressSettings['controller']>,
-  role: 'run' | 'wait',
-  MemoryMB: number,
-): TaskInput => ({
-  Driver: 'node',
-  Config: { isolation: 'sandbox', module: `local/program/${module}`, args: [role], heartbeat: '1m' },
-  Artifacts: [{ GetterSource: source, RelativeDest: 'local/program' }],
+const programFields = (program: ShippedProgram, role: 'run' | 'wait', MemoryMB: number): TaskInput => ({
+  ...programTask(program, { args: [role], heartbeat: '1m' }),
   VolumeMounts: MOUNTS,
   Resources: { CPU: 100, MemoryMB },
   Lifecycle: { Hook: 'prestart', Sidecar: role === 'run' },

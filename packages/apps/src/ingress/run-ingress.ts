@@ -1,9 +1,9 @@
 import type { ApiClient, Job } from '@steppe/api';
-import { isRefusal, unlessMissing } from '@steppe/api/internal';
+import { unlessMissing } from '@steppe/api/internal';
 import { termsOf } from '@steppe/domain/internal';
-import { withErrorPrefix } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { registerJob, requireRoom } from '../apply/register-job.js';
+import { applyJobPolicy, unlessWithoutAcl } from '../built-in/built-in-job.js';
 import { ingressJob, policyText, type IngressPlacement } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-settings.js';
@@ -18,14 +18,7 @@ export async function runIngress(
   const autoRevert = placement.autoRevert && (await isSafeToRevert(client, settings));
   const job = ingressJob(settings, { ...placement, autoRevert });
   await requireRoom(client, job.Job);
-  const policy = {
-    Name: INGRESS,
-    Rules: policyText(settings.namespaces, settings.controller !== undefined),
-    JobACL: { Namespace: INGRESS, JobID: INGRESS },
-  };
-  await withErrorPrefix('Error applying the policy: ', () =>
-    unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name: INGRESS }, policy)),
-  );
+  await applyJobPolicy(client, INGRESS, policyText(settings.namespaces, settings.controller !== undefined));
   const { EvalID } = await registerJob(client, job, earlier?.JobModifyIndex ?? 0);
   return follow(EvalID, 'run');
 }
@@ -56,8 +49,3 @@ async function isSafeToRevert(
     );
   });
 }
-
-const unlessWithoutAcl = (request: Promise<unknown>): Promise<unknown> =>
-  request.catch((error: unknown) => {
-    if (!isRefusal(error, 'ACL_DISABLED')) throw error;
-  });

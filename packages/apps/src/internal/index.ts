@@ -4,10 +4,20 @@
  */
 export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
 export { checkPlan } from '../apply/apply-plan.js';
-export { hasEnded } from '../apply/batch-allocation.js';
+export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-app.js';
 export { exportApp } from '../apply/export-release.js';
 export { withOneOff } from '../apply/one-off-command.js';
+export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
+export {
+  applyJobPolicy,
+  ensureNamespace,
+  hasSandbox,
+  programTask,
+  unlessWithoutAcl,
+} from '../built-in/built-in-job.js';
+export { listProgram, sendProgram } from '../built-in/program-files.js';
+export type { ShippedProgram } from '../built-in/program-files.js';
 export type { AppChoice } from '../choice/app-choice.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
@@ -27,6 +37,8 @@ export { addCertificate, removeCertificates } from '../ingress/own-certificates.
 export { certificateProblem, ORDER_IS_WAITING } from '../ingress/presented-certificate.js';
 export { leavesOutDomains, shareProblem } from '../ingress/share-problems.js';
 export { SAFE_TRAEFIK } from '../ingress/traefik-release.js';
+export { nanoseconds } from '../jobs/app-runtime.js';
+export { withSource } from '../jobs/job-source.js';
 export { splitStored } from '../jobs/task-env.js';
 export { describeAbsence, judgeCounts } from '../plan/change-warnings.js';
 export { planAppChange } from '../plan/plan-change.js';

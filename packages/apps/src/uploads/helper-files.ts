@@ -2,7 +2,8 @@ import type { ApiClient } from '@steppe/api';
 import { programFile } from '@steppe/runtime';
 import { realpathSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { hashTree, listTree, readPackage, relativeName, sendUploads, uploadSource, type FileTree } from '#workstation';
+import { listTree, readPackage, relativeName, type FileTree } from '#workstation';
+import { sendProgram } from '../built-in/program-files.js';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import { findPackage, readInstallation } from '../project/packages.js';
 import { commonDirectory, listDependencies } from '../project/release.js';
@@ -33,9 +34,4 @@ export function listHelper(): Helper {
 }
 
 /** Uploads the helper, unless the region has it. */
-export async function sendHelper(client: ApiClient): Promise<ShippedHelper> {
-  const files = listHelper();
-  const upload = await hashTree('helper', files);
-  await sendUploads({ client, report: () => undefined }, [upload]);
-  return { source: uploadSource(upload), module: files.module };
-}
+export const sendHelper = (client: ApiClient): Promise<ShippedHelper> => sendProgram(client, listHelper());

@@ -1,0 +1,42 @@
+// What the jobs share that one command sets up, each in a namespace of its own.
+import type { ApiClient, Node, TaskInput } from '@steppe/api';
+import { isRefusal, unlessMissing } from '@steppe/api/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
+import type { ShippedProgram } from './program-files.js';
+
+export const hasNamespace = async (client: ApiClient, name: string): Promise<boolean> =>
+  (await unlessMissing(client.get('/v1/namespace/{name}', { name }))) !== undefined;
+
+export const ensureNamespace = (client: ApiClient, name: string, Description: string): Promise<void> =>
+  withErrorPrefix(`Error creating the namespace ${name}: `, async () => {
+    if (!(await hasNamespace(client, name)))
+      await client.put('/v1/namespace/{name}', { name }, { Name: name, Description });
+  });
+
+/** @returns `undefined` if the region has no ACLs */
+export const unlessWithoutAcl = <T>(request: Promise<T>): Promise<T | undefined> =>
+  request.catch((error: unknown) => {
+    if (!isRefusal(error, 'ACL_DISABLED')) throw error;
+    return undefined;
+  });
+
+/** Gives these rules to the tasks of a job. @param name - that of the job, of its namespace and of the policy */
+export async function applyJobPolicy(client: ApiClient, name: string, Rules: string): Promise<void> {
+  const policy = { Name: name, Rules, JobACL: { Namespace: name, JobID: name } };
+  await withErrorPrefix('Error applying the policy: ', () =>
+    unlessWithoutAcl(client.put('/v1/acl/policy/{name}', { name }, policy)),
+  );
+}
+
+export const hasSandbox = ({ Attributes }: Node): boolean =>
+  Attributes?.['driver.node.isolation']?.includes('sandbox') === true;
+
+/** The fields of a task that runs an uploaded program in the sandbox. @param config - further settings of the driver */
+export const programTask = (
+  { source, module }: ShippedProgram,
+  config: Readonly<Record<string, unknown>>,
+): TaskInput => ({
+  Driver: 'node',
+  Config: { isolation: 'sandbox', module: `local/program/${module}`, ...config },
+  Artifacts: [{ GetterSource: source, RelativeDest: 'local/program' }],
+});

@@ -1,0 +1,46 @@
+import type { ApiClient } from '@steppe/api';
+import { programFile, type ProgramLocation } from '@steppe/runtime';
+import { realpathSync } from 'node:fs';
+import { dirname, sep } from 'node:path';
+import { hashTree, listTree, readPackage, relativeName, sendUploads, uploadSource, type FileTree } from '#workstation';
+import { findPackage, readInstallation } from '../project/packages.js';
+import { commonDirectory, listDependencies } from '../project/release.js';
+
+/** The files of a program, and its entry point relative to the root. */
+type ProgramFiles = FileTree & { readonly module: string };
+
+/** An upload, and the entry point in it. */
+export interface ShippedProgram {
+  readonly source: string;
+  readonly module: string;
+}
+
+/** @throws an `Error` if a bundle lacks the program */
+export function listProgram(location: ProgramLocation): ProgramFiles {
+  const file = realpathSync(programFile(location));
+  if (file.endsWith('.mjs'))
+    return { ...listTree(dirname(file), (each) => each !== file), module: relativeName(dirname(file), file) };
+  // Outside of a bundle, it needs its package and those that it depends on.
+  const own = readPackage(file.slice(0, file.lastIndexOf(`${sep}dist${sep}`)));
+  // In a checkout, the API client has a link to the part of the runtime that its tarball includes.
+  const runtime = findPackage(
+    '@steppe/runtime',
+    realpathSync(findPackage('@steppe/api', own.directory) ?? own.directory),
+  );
+  const installation = readInstallation(own, runtime === undefined ? [] : [runtime]);
+  const installed = [...installation.local, ...installation.installed];
+  const root = dirname(
+    commonDirectory(file, [...installed.map((each) => each.directory), ...installation.links.keys()]),
+  );
+  const { entries } = listDependencies(root, { ...installation, installed });
+  const isNeeded = ({ type, path }: FileTree['entries'][number]): boolean =>
+    type !== 'file' || /\.(?:[cm]?js|json)$/.test(path);
+  return { root, entries: entries.filter(isNeeded), module: relativeName(root, file) };
+}
+
+/** Uploads a program to the namespace of the client, unless the region has it. */
+export async function sendProgram(client: ApiClient, files: ProgramFiles): Promise<ShippedProgram> {
+  const upload = await hashTree('program', files);
+  await sendUploads({ client, report: () => undefined }, [upload]);
+  return { source: uploadSource(upload), module: files.module };
+}

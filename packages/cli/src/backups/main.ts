@@ -1,0 +1,2 @@
+// The program that `steppe backups enable` uploads.
+process.exitCode = 1;

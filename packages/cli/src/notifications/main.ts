@@ -1,0 +1,2 @@
+// The program that `steppe notifications enable` uploads.
+process.exitCode = 1;
