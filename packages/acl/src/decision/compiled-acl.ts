@@ -1,3 +1,4 @@
+import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
 import type { AclResource } from '../language/resource.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
 import type { Acl, WorkloadClaim } from './acl.js';
@@ -33,6 +34,8 @@ export interface AclContent {
 
 /** Operations that a workload may perform on the variables of its own job. */
 const IMPLICIT_VARIABLE_ACCESS: ReadonlySet<string> = new Set(['read', 'list']);
+/** All that a pattern grants in the namespace of the backups, which no rule can name. */
+const BACKUPS_ACCESS: ReadonlySet<string> = new Set(['list-jobs', 'read-job']);
 
 export const variableLabel = (namespace: string, path: string): string => `${namespace}\0${path}`;
 
@@ -68,6 +71,7 @@ export class CompiledAcl implements Acl {
     if (this.#isOpen) return true;
     // The pattern `*` matches the name `*` too, but its rights are part of the union.
     if (namespace === '*') return this.#anyNamespace.has(operation);
+    if (namespace === BACKUPS_NAMESPACE && !BACKUPS_ACCESS.has(operation)) return false;
     return this.content.namespaces.allows(namespace, operation);
   }
 
@@ -111,7 +115,7 @@ export class CompiledAcl implements Acl {
     const exact = variables.selectExact(label);
     if (exact !== undefined) return exact.capabilities.has(operation);
     if (claim !== undefined && isOwnVariable(claim, namespace, path)) return IMPLICIT_VARIABLE_ACCESS.has(operation);
-    return variables.selectGlob(label)?.capabilities.has(operation) === true;
+    return namespace !== BACKUPS_NAMESPACE && variables.selectGlob(label)?.capabilities.has(operation) === true;
   }
 
   allowVariableSearch(namespace: string): boolean {

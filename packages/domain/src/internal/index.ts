@@ -159,6 +159,7 @@ export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
 export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps/certificate-paths.js';
+export { BACKUPS_NAMESPACE } from '../apps/backups-namespace.js';
 export { INGRESS_JOB, isIngress } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';

@@ -1,5 +1,5 @@
 import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
-import { limitsProblem } from '@steppe/domain/internal';
+import { BACKUPS_NAMESPACE, limitsProblem } from '@steppe/domain/internal';
 import {
   JOBS,
   NAMESPACES,
@@ -36,7 +36,7 @@ export function jobThatUses(reader: StateReader, namespace: string): string | un
 
 /** @throws NAMESPACE_REFUSED */
 export function checkNamespace({ name, description, limits }: Namespace): void {
-  if (!NAMESPACE_NAME.test(name))
+  if (!NAMESPACE_NAME.test(name) && name !== BACKUPS_NAMESPACE)
     throw refused(`invalid name ${goQuote(name)}. Must match regex ${NAMESPACE_NAME.source}`);
   if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
   const problem = limits && limitsProblem(limits);
