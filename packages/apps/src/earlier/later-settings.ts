@@ -44,5 +44,6 @@ export function withLaterSettings(spec: AppSpec, job: Job): AppSpec {
     ...(restartsUnhealthy({ meta: web?.Meta ?? {} }) && { restartUnhealthy: true }),
     ...(hasPrivatePort(job) && { privatePort: true }),
   };
-  return { ...spec, settings, cron: withTimeouts(spec.cron, timeouts) };
+  const backup = tryDecodeJson(v.string(), Meta?.[APP_META.backupCommand] ?? '');
+  return { ...spec, settings, cron: withTimeouts(spec.cron, timeouts), ...(backup !== undefined && { backup }) };
 }

@@ -1,25 +1,35 @@
 // `steppe app run` starts its command with `alloc exec`, which has a terminal. The task only lasts as long as that command.
 import { once } from 'node:events';
+import { rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
+import { COPIES_DIRECTORY } from './backup-copies.js';
 import { runProgram, runShell } from './run-command.js';
 
 const WAIT_MS = 120_000;
 const RETRY_MS = 50;
 const LINGER_MS = 5_000;
+/** Sent instead of an exit code. */
+const MORE = 'more';
 
 /** The path of a socket is limited to about 100 bytes. */
 const socketPath = (): string => relative('.', join(process.env['NOMAD_SECRETS_DIR'] ?? '.', 'run.sock'));
 
 /** Exits with the code of the command, or with 1 if that is killed or never comes. */
 export function holdAllocation(): void {
-  const deadline = setTimeout(() => process.exit(1), WAIT_MS);
+  // The directory of an allocation outlasts it, and each night would leave another copy of the data.
+  const copies = join(process.env['NOMAD_ALLOC_DIR'] ?? '.', COPIES_DIRECTORY);
+  process.on('exit', () => rmSync(copies, { recursive: true, force: true })).on('SIGTERM', () => process.exit(0));
+  let deadline = setTimeout(() => process.exit(1), WAIT_MS);
   createServer((socket) => {
     clearTimeout(deadline);
-    // The end of the task would also cut off the last output of the command.
-    void text(socket).then((code) => setTimeout(() => process.exit(Number(code || 1)), LINGER_MS));
+    void text(socket).then((code) => {
+      // The end of the task would also cut off the last output of the command.
+      if (code !== MORE) setTimeout(() => process.exit(Number(code || 1)), LINGER_MS);
+      else deadline = setTimeout(() => process.exit(0), WAIT_MS);
+    });
   }).listen(socketPath());
 }
 
@@ -27,11 +37,11 @@ export function holdAllocation(): void {
 export const runHeld = (helper: string, [program = '', ...args]: readonly string[]): Promise<number> =>
   whileHeld(() => (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args)));
 
-/** @param work - returns an exit code */
+/** A backup has several commands, so the task waits for the next one. @param work - returns an exit code */
 export async function whileHeld(work: () => number | Promise<number>): Promise<number> {
   const socket = await connectToTask();
   const code = await work();
-  await new Promise((resolve) => socket.write(`${code}`, resolve));
+  await new Promise((resolve) => socket.write('STEPPE_BACKUP_DIR' in process.env ? MORE : `${code}`, resolve));
   return code;
 }
 

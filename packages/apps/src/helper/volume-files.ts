@@ -4,15 +4,18 @@ import { spawnSync } from 'node:child_process';
 // oxlint-disable-next-line steppe/file-replacement -- the whole file system is flushed before and after
 import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
+import { withCopies } from './backup-copies.js';
 
 /** Inside of the volume, so that files get to their place without a copy. */
 const STAGE = '.steppe-restore';
 const FILES_CHANGED = 1;
+/** Unchanged files give the same bytes each time, which a repository of backups stores only once. */
+const FORMAT = ['--posix', '--sparse', '--sort=name', '--pax-option=delete=atime,delete=ctime'];
 
 /** @returns the exit code */
 export function transferVolume(role: 'save' | 'restore', directory: string, options: readonly string[]): number {
   try {
-    if (role === 'save') save(directory);
+    if (role === 'save') save(directory, options[0]);
     else restore(directory, options);
     return 0;
   } catch (error) {
@@ -21,8 +24,9 @@ export function transferVolume(role: 'save' | 'restore', directory: string, opti
   }
 }
 
-function save(directory: string): void {
-  const code = run('tar', '-cf-', '-C', directory, '--posix', '--sparse', '--anchored', `--exclude=./${STAGE}`, '.');
+function save(directory: string, copies: string | undefined): void {
+  const first = copies === undefined ? [] : withCopies(copies);
+  const code = run('tar', '-cf-', ...FORMAT, '--anchored', `--exclude=./${STAGE}`, ...first, '-C', directory, '.');
   // Other programs than GNU tar have that code for all errors.
   if (code !== 0 && !(code === FILES_CHANGED && run('tar', '-cf/dev/null', '--anchored', '-T/dev/null') === 0))
     throw new Error('tar could not read all files.');

@@ -59,4 +59,5 @@ export { listApps } from '../status/app-list.js';
 export { selectLogs } from '../status/app-logs.js';
 export { readAppReport } from '../status/app-report.js';
 export type { ShownStatus } from '../status/app-report.js';
-export { restoreVolume, saveVolume } from '../volumes/volume-archive.js';
+export { backUpVolumes, saveVolume } from '../volumes/save-volumes.js';
+export { restoreVolume } from '../volumes/volume-archive.js';

@@ -79,6 +79,7 @@ function metaOf({ runtime, processes, entry, nodeSetting, target, framework, rul
     ...(framework !== undefined && { [APP_META.framework]: framework }),
     ...(Object.keys(cron).length > 0 && { [APP_META.cron]: JSON.stringify(cron) }),
     ...(cronTimeouts !== undefined && { [APP_META.cronTimeouts]: JSON.stringify(cronTimeouts) }),
+    ...(spec.backup !== undefined && { [APP_META.backupCommand]: JSON.stringify(spec.backup) }),
     ...(processes[0]?.workDir !== workDir && { [APP_META.directory]: workDir }),
     ...((processes[0]?.cpu !== cpu || processes[0].memory !== memory) && { [APP_META.resources]: `${cpu} ${memory}` }),
   };

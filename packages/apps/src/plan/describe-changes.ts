@@ -87,6 +87,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
       [`CPU of ${name}`, `${cpu} MHz`] as const,
       [`memory of ${name}`, `${memory} MiB`] as const,
     ]),
+    ['backup command', spec.backup === undefined ? 'none' : JSON.stringify(spec.backup)],
     ['version of Node.js', spec.runtime.node ?? 'that of the nodes'],
     ...Object.entries({ ...others, ...times, canary, run, sticky, restartUnhealthy, privatePort, isolation }).map(
       ([name, value]) => [`setting ${name}`, JSON.stringify(value)] as const,

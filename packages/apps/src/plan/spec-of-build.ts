@@ -99,6 +99,7 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     domains,
     processes: processes.map(withRun),
     cron: build.commands.cron,
+    ...(build.commands.backup !== undefined && { backup: build.commands.backup }),
     entry,
     nodeSetting: build.nodeSetting,
     target,

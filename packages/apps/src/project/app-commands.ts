@@ -37,6 +37,7 @@ export interface AppCommands {
   readonly releaseTimeout?: string | undefined;
   readonly workers: readonly Worker[];
   readonly cron: Readonly<Record<string, CronTask>>;
+  readonly backup?: string | undefined;
   readonly warnings: readonly string[];
 }
 
@@ -68,6 +69,9 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     typeof each === 'string' ? { name, run: each } : { name, ...each },
   );
   const lines = typeof release === 'string' ? [release] : [];
+  const backup = settings.backup || undefined;
+  if (backup !== undefined && Object.keys(settings.volumes ?? {}).length === 0)
+    throw appError('APP_PROJECT_INVALID', 'The files of "backup" are saved with a volume, so the app needs "volumes".');
   if (web === false && workers.length + Object.keys(cron).length === 0)
     throw appError(
       'APP_PROJECT_INVALID',
@@ -105,6 +109,7 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     releaseTimeout: settings.releaseTimeout,
     workers,
     cron,
+    backup,
     warnings: [
       ...procfile.warnings,
       ...earlier.warnings,

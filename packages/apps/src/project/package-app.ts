@@ -43,7 +43,11 @@ export function packageApp(installation: Installation, commands: AppCommands, ch
     ? findEntryPoint(project, choices.entry, { start: commands.start, framework, rules, terms })
     : undefined;
   const workers = commands.workers.map((each) => ({ ...each, command: readWorker(project, each, directory) }));
-  const lines = [...commands.release, ...[...workers, ...Object.values(commands.cron)].map(({ run }) => run)];
+  const lines = [
+    ...commands.release,
+    ...[...workers, ...Object.values(commands.cron)].map(({ run }) => run),
+    ...(commands.backup === undefined ? [] : [commands.backup]),
+  ];
   const steps = lines.flatMap((line) => stepsOf(project, line));
 
   const isBundle = rules.followsFrameworks && entry?.isBuiltServer === true && framework?.isSelfContained === true;

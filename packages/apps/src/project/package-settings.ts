@@ -74,6 +74,10 @@ const OF_TARGET = {
     v.record(NAME, VOLUME_PATH, OBJECT),
     'Directories that outlast releases, by the names of their volumes.',
   ),
+  backup: setting(
+    COMMAND_OR_NONE,
+    'A command that writes consistent copies of files to $STEPPE_BACKUP_DIR/VOLUME, before the volumes are saved.',
+  ),
   buildEnv: setting(
     v.array(matching(/^(?:[A-Za-z_][\w.-]*\*?|\*)$/, 'must be a name, which may end in *'), 'must be a list of names'),
     'The stored values that the build may get, such as API_URL or VITE_*. A new app has the public ones.',

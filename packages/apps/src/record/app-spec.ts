@@ -70,6 +70,8 @@ export const APP_SPEC = v.object({
   domains: listOf(v.string()),
   processes: listOf(PROCESS),
   cron: CRON_TASKS,
+  /** The command that runs before the volumes are saved. */
+  backup: v.optional(v.string()),
   /** The value of `-entry`. */
   entry: v.optional(v.string()),
   /** The value of `-node`; missing if the version follows `engines` and `.nvmrc`. */

@@ -11,28 +11,10 @@ import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
 import { serversOf } from '../servers/servers-of.js';
 import { listAppAllocations } from '../status/app-allocations.js';
-import { compressWithLabel, readLabel, type Chunks } from './archive-label.js';
+import { readLabel, type Chunks } from './archive-label.js';
 import { keyOf } from './volume-names.js';
 
-const MEMORY_MB = 128;
-
-/** @param write - gets the archive, which throws instead of ending if it is incomplete */
-export async function saveVolume(
-  session: Session,
-  app: DeployedApp,
-  name: string,
-  write: (archive: Chunks) => Promise<void>,
-): Promise<void> {
-  const { destination } = mountNamed(app, name);
-  await withOneOff(session, app, MEMORY_MB, (oneOff) =>
-    write(compressWithLabel(runHelper(session, oneOff, ['save', destination], []), labelOf(app, name))),
-  );
-  if (!app.job.Stop)
-    session.report({
-      type: 'warning',
-      message: 'the app was not stopped, so files that it wrote meanwhile, as of a database, may not fit together',
-    });
-}
+export const MEMORY_MB = 128;
 
 interface Restoring {
   readonly archive: Chunks;
@@ -68,9 +50,9 @@ export async function restoreVolume(
   return serversOf(app).commandTo('start', app.name);
 }
 
-const labelOf = (app: DeployedApp, name: string): string => `${app.namespace}/${app.name}/${name}`;
+export const labelOf = (app: DeployedApp, name: string): string => `${app.namespace}/${app.name}/${name}`;
 
-function mountNamed({ spec: { runtime } }: DeployedApp, name: string): VolumeMount {
+export function mountNamed({ spec: { runtime } }: DeployedApp, name: string): VolumeMount {
   const mount = runtime.volumes.find(({ source }) => keyOf(source) === name);
   if (mount !== undefined) return mount;
   const names = runtime.volumes.map(({ source }) => keyOf(source)).join(', ');
@@ -104,7 +86,7 @@ async function* beforeLast(chunks: Chunks, check: () => Promise<void>): Chunks {
 }
 
 /** Yields its standard output, and throws unless it succeeds. */
-async function* runHelper(
+export async function* runHelper(
   session: Session,
   { allocation, helperCommandOf }: OneOff,
   args: readonly string[],

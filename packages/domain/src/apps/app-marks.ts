@@ -39,6 +39,8 @@ export const APP_META = {
   restartUnhealthy: 'steppe_restart_unhealthy',
   /** The time limits of the cron tasks. Earlier command lines would lose all tasks over an unknown key in `cron`. */
   cronTimeouts: 'steppe_deploy_cron_timeouts',
+  /** The command that runs before the volumes are saved. */
+  backupCommand: 'steppe_deploy_backup_command',
   /** In the other jobs of an app: its name. */
   app: 'steppe_deploy_app',
 } as const;

@@ -1,0 +1,79 @@
+import { errorMessage } from '@steppe/values';
+import { posix } from 'node:path';
+import { withOneOff, type OneOff } from '../apply/one-off-command.js';
+import type { Session } from '../events.js';
+import { COPIES_DIRECTORY } from '../helper/backup-copies.js';
+import type { VolumeMount } from '../record/app-spec.js';
+import type { DeployedApp } from '../record/app-state.js';
+import { compressWithLabel, type Chunks } from './archive-label.js';
+import { labelOf, MEMORY_MB, mountNamed, runHelper } from './volume-archive.js';
+import { keyOf } from './volume-names.js';
+
+/** Volumes need the sandbox, in which this is the allocation's directory. */
+const COPIES = posix.join('/alloc', COPIES_DIRECTORY);
+
+/** @param write - gets the archive, which throws instead of ending if it is incomplete */
+export async function saveVolume(
+  session: Session,
+  app: DeployedApp,
+  name: string,
+  write: (archive: Chunks) => Promise<void>,
+): Promise<void> {
+  const mount = mountNamed(app, name);
+  await withPrepared(session, app, (read) => write(compressWithLabel(read(mount), labelOf(app, name))));
+}
+
+/**
+ * Passes each volume to `store` as a plain tar archive, which throws instead of ending if it is incomplete.
+ * What programs of the app print is only reported, as warnings, and is never part of an error.
+ */
+export const backUpVolumes = (
+  session: Session,
+  app: DeployedApp,
+  store: (volume: string, tar: Chunks) => Promise<void>,
+): Promise<void> =>
+  withPrepared(session, app, async (read) => {
+    for (const mount of app.spec.runtime.volumes) {
+      const name = keyOf(mount.source);
+      await store(name, withoutOutput(session, read(mount), `The files of the volume ${name} could not be read.`));
+    }
+  });
+
+/** Runs the `backup` command of the app, and holds its allocation while `use` reads volumes. */
+async function withPrepared(
+  session: Session,
+  app: DeployedApp,
+  use: (read: (mount: VolumeMount) => Chunks) => Promise<void>,
+): Promise<void> {
+  const { backup, runtime } = app.spec;
+  const copiesOf = ({ source }: VolumeMount): string => posix.join(COPIES, keyOf(source));
+  await withOneOff(session, app, backup === undefined ? MEMORY_MB : runtime.memory + MEMORY_MB, async (oneOff) => {
+    const run = (commandOf: OneOff['commandOf'], words: readonly string[]): Chunks => {
+      const helperCommandOf: OneOff['commandOf'] = (args) => ['env', `STEPPE_BACKUP_DIR=${COPIES}`, ...commandOf(args)];
+      return runHelper(session, { ...oneOff, helperCommandOf }, words, []);
+    };
+    if (backup !== undefined) {
+      const line = `exec >&2 </dev/null; mkdir -p ${runtime.volumes.map(copiesOf).join(' ')} || exit; ${backup}`;
+      for await (const _ of withoutOutput(session, run(oneOff.commandOf, [line]), 'Its "backup" command has failed.'));
+    }
+    await use((mount) =>
+      run(oneOff.helperCommandOf, ['save', mount.destination, ...(backup === undefined ? [] : [copiesOf(mount)])]),
+    );
+  });
+  if (!app.job.Stop && backup === undefined)
+    session.report({
+      type: 'warning',
+      message: 'the app was not stopped, so files that it wrote meanwhile, as of a database, may not fit together',
+    });
+}
+
+async function* withoutOutput({ report, signal }: Session, output: Chunks, problem: string): Chunks {
+  try {
+    yield* output;
+  } catch (error) {
+    signal?.throwIfAborted();
+    for (const message of errorMessage(error).split('\n')) report({ type: 'warning', message });
+    // oxlint-disable-next-line preserve-caught-error -- its message is the output
+    throw new Error(problem);
+  }
+}
