@@ -87,7 +87,8 @@ async function readFailure(
   const instances = await listAddresses(client, job.ID);
   const serving = revert?.status === 'successful' && instances.length > 0 ? await readJob(client, job.ID) : undefined;
   const addresses = [...domainUrlsOf(serving), ...instances];
-  return { ...outcome, addresses, ...(hasPrivatePort(serving ?? job) && { privateAddresses: instances }), deployment };
+  const isPrivate = hasPrivatePort(serving ?? job) && (await judgePrivatePort(client, serving ?? job)).length === 0;
+  return { ...outcome, addresses, ...(isPrivate && { privateAddresses: instances }), deployment };
 }
 
 async function readSuccess(session: Session, { name, caller }: AppState, job: Job): Promise<Outcome> {
