@@ -38,9 +38,9 @@ export function listProgram(location: ProgramLocation): ProgramFiles {
   return { root, entries: entries.filter(isNeeded), module: relativeName(root, file) };
 }
 
-/** Uploads a program to the namespace of the client, unless the region has it. */
-export async function sendProgram(client: ApiClient, files: ProgramFiles): Promise<ShippedProgram> {
-  const upload = await hashTree('program', files);
+/** Uploads a program to the namespace of the client, unless the region has it. @param name - part of the source, so a change restarts tasks */
+export async function sendProgram(client: ApiClient, files: ProgramFiles, name = 'program'): Promise<ShippedProgram> {
+  const upload = await hashTree(name, files);
   await sendUploads({ client, report: () => undefined }, [upload]);
   return { source: uploadSource(upload), module: files.module };
 }

@@ -94,7 +94,7 @@ async function sendController(
   } catch (error) {
     return earlier?.controller ?? without(errorMessage(error));
   }
-  return { ...(await sendProgram(client, files)), isIssuer: true };
+  return { ...(await sendProgram(client, files, 'controller')), isIssuer: true };
 }
 
 /** Tries a Traefik that would replace a running one, and records its version. */

@@ -34,4 +34,4 @@ export function listHelper(): Helper {
 }
 
 /** Uploads the helper, unless the region has it. */
-export const sendHelper = (client: ApiClient): Promise<ShippedHelper> => sendProgram(client, listHelper());
+export const sendHelper = (client: ApiClient): Promise<ShippedHelper> => sendProgram(client, listHelper(), 'helper');
