@@ -28,6 +28,7 @@ export { GOSSIP_PORT, hasSerf, SerfAgent } from './serf-agent.js';
 export type { SerfMember } from './serf-agent.js';
 export { hasVault, VaultServer } from './vault-server.js';
 export { addWorkloadRole, trustWorkloads } from './vault-workloads.js';
+export { hasRestic, hasSeaweedFs, S3Server } from './s3-server.js';
 export { ServiceLoad } from './service-load.js';
 export { TcpProxy } from './tcp-proxy.js';
 export type { NetworkFault, TcpEndpoint } from './tcp-proxy.js';

@@ -1,0 +1,91 @@
+import { onAbort, startProgram, type Environment } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
+import { pipeline } from 'node:stream/promises';
+import { checkRepository, variablesIn, type Repository } from './repository.js';
+
+export type Chunks = AsyncIterable<Uint8Array>;
+
+export interface ResticOptions {
+  /** That of this process. restic gets only what it needs to find programs, proxies and CAs. */
+  readonly environment: Environment;
+  readonly signal?: AbortSignal | undefined;
+}
+
+const PROXY_VARIABLES = ['HTTP_PROXY', 'HTTPS_PROXY', 'NO_PROXY'].flatMap((name) => [name, name.toLowerCase()]);
+const INHERITED = ['PATH', 'TMPDIR', 'TEMP', 'SystemRoot', 'SSL_CERT_FILE', 'SSL_CERT_DIR', ...PROXY_VARIABLES];
+const MAX_MESSAGES = 8_000;
+/** The time in which an interrupted restic can remove its lock. */
+const GRACE_MS = 5_000;
+/** restic repeats even a refused request for minutes. These are its first ones, so they do not fail by chance. */
+const EARLY_RETRY = /^\w+\(<?(?:config|key|lock)[^\n]{0,80} returned error, retrying after [^:\n]+: (.*)\n/gm;
+const MAX_EARLY_RETRIES = 3;
+
+/** Runs restic, and yields its output. Throws instead of ending unless restic succeeds, and has got all of `input`. */
+export async function* streamRestic(
+  repository: Repository,
+  args: readonly string[],
+  { environment, signal, input }: ResticOptions & { readonly input?: Chunks | undefined },
+): Chunks {
+  checkRepository(repository);
+  signal?.throwIfAborted();
+  const env = {
+    ...variablesIn(environment, INHERITED),
+    ...variablesIn(repository.credentials),
+    RESTIC_REPOSITORY: repository.url,
+    RESTIC_PASSWORD: repository.passphrase,
+  };
+  const child = startProgram('restic', ['--no-cache', '--quiet', ...args], { env, stdio: ['pipe', 'pipe', 'pipe'] });
+  let failure: unknown;
+  let killer: NodeJS.Timeout | undefined;
+  const stop = (reason: unknown): void => {
+    failure ??= reason;
+    if (child.kill('SIGINT')) killer ??= setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
+    child.stdin.destroy();
+  };
+  const closed = new Promise<number | null>((resolve) => child.once('close', resolve));
+  child.on('error', (error: NodeJS.ErrnoException) => void (failure ??= startError(error)));
+  let messages = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => {
+    messages = `${messages}${text}`.slice(-MAX_MESSAGES);
+    const cause = [...messages.matchAll(EARLY_RETRY)][MAX_EARLY_RETRIES - 1]?.[1];
+    if (cause !== undefined) stop(new Error(oneLine(cause)));
+  });
+  let isFed = input === undefined;
+  async function* watched(): Chunks {
+    try {
+      yield* input ?? [];
+      isFed = true;
+    } catch (error) {
+      stop(error);
+    }
+  }
+  // If restic stops reading, its own message says why.
+  pipeline(watched(), child.stdin).catch(() => undefined);
+  const release = onAbort(signal, stop);
+  try {
+    yield* child.stdout;
+    const code = await closed;
+    if (failure !== undefined) throw failure;
+    if (code !== 0 || !isFed) throw new Error(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`);
+  } finally {
+    release();
+    stop(undefined);
+    await closed;
+    clearTimeout(killer);
+  }
+}
+
+const startError = (cause: NodeJS.ErrnoException): Error =>
+  new Error(
+    cause.code === 'ENOENT'
+      ? 'restic is not installed on this machine. On Debian and Ubuntu, run `apt-get install restic`'
+      : `restic cannot be started: ${cause.code}`,
+    { cause },
+  );
+
+/** Leaves out retries, and the question that restic asks after any failed first request. */
+function causeIn(messages: string): string {
+  const [text = ''] = messages.split('Is there a repository at the following location?', 1);
+  const lines = text.split('\n').filter((line) => line.trim() !== '' && !line.includes('retrying after'));
+  return oneLine(lines.slice(-4).join('; ').replaceAll('Fatal: ', ''));
+}

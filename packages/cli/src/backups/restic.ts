@@ -1,0 +1,148 @@
+import { decodeJson } from '@steppe/domain/decoding/internal';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { randomUUID } from 'node:crypto';
+import { Readable } from 'node:stream';
+import { text } from 'node:stream/consumers';
+import * as v from 'valibot';
+import { checkRepository, type Repository } from './repository.js';
+import { streamRestic, type Chunks, type ResticOptions } from './restic-process.js';
+
+const OPEN_TIMEOUT_MS = 30_000;
+const DATA_TAG = 'steppe';
+const MARK_TAG = 'steppe-complete';
+const ABSENT = /specified key does not exist|config: no such file/i;
+
+const SNAPSHOTS = v.nullable(
+  v.array(v.object({ id: v.string(), time: v.string(), paths: v.array(v.string()), tags: v.array(v.string()) })),
+);
+type Snapshot = NonNullable<v.InferOutput<typeof SNAPSHOTS>>[number];
+
+/** A complete file in a repository. */
+export interface StoredBackup {
+  /** That of restic's snapshot. Its first eight characters are shown. */
+  readonly id: string;
+  readonly file: string;
+  /** When restic began to read it. */
+  readonly timeMs: number;
+  readonly bytes: number;
+}
+
+/**
+ * Steppe's files in a restic repository. restic makes a snapshot even of an input that was cut off, so each file is followed by
+ * a tiny second snapshot that marks it as complete. `restic tag` would need an exclusive lock, which the lock of any
+ * interrupted backup prevents for half an hour.
+ */
+export class Restic {
+  private constructor(
+    readonly repository: Repository,
+    private readonly options: ResticOptions,
+  ) {}
+
+  /**
+   * Checks the address, the credentials and the passphrase, which needs no write access.
+   * @param options - with `creates`, an absent repository is created, but no bucket
+   */
+  static async open(repository: Repository, options: ResticOptions & { readonly creates?: boolean }): Promise<Restic> {
+    checkRepository(repository);
+    const restic = new Restic(repository, options);
+    const reason = (): Error => new Error(`it has not answered within ${OPEN_TIMEOUT_MS / 1_000} seconds`);
+    const deadline = { clock: new SystemClock(), timeoutMs: OPEN_TIMEOUT_MS, reason, signals: [options.signal] };
+    try {
+      await withDeadline(deadline, (signal) =>
+        text(streamRestic(repository, ['--no-lock', 'cat', 'config'], { ...options, signal })),
+      );
+    } catch (cause) {
+      options.signal?.throwIfAborted();
+      const problem = errorMessage(cause).replace('wrong password or no key found', 'the passphrase is wrong');
+      if (!ABSENT.test(problem))
+        throw new Error(`Error opening the repository ${repository.url}: ${problem}`, { cause });
+      if (options.creates !== true) throw new Error(`There is no repository at ${repository.url}`, { cause });
+      await restic.run(['init']);
+    }
+    return restic;
+  }
+
+  /** Runs any command of restic. @returns its output */
+  run(args: readonly string[], input?: Chunks): Promise<string> {
+    return text(streamRestic(this.repository, args, { ...this.options, input }));
+  }
+
+  /** @param chunks - must throw instead of ending if they are incomplete @returns their size */
+  async store(file: string, chunks: Chunks): Promise<number> {
+    const pair = `pair=${randomUUID()}`;
+    const backUp = (name: string, tags: readonly string[], input: Chunks): Promise<string> =>
+      this.run(
+        ['backup', '--force', '--host=steppe', `--tag=${tags.join(',')}`, '--stdin', `--stdin-filename=${name}`],
+        input,
+      );
+    let bytes = 0;
+    async function* counted(): Chunks {
+      for await (const chunk of chunks) {
+        bytes += chunk.length;
+        yield chunk;
+      }
+    }
+    await backUp(file, [DATA_TAG, pair], counted());
+    await backUp('complete', [MARK_TAG, pair, `bytes=${bytes}`], Readable.from([Buffer.from('complete\n')]));
+    return bytes;
+  }
+
+  /** The complete files, oldest first. Takes no lock. */
+  async list(): Promise<readonly StoredBackup[]> {
+    return pairsIn(await this.#snapshots())
+      .map(({ data: { id, time, paths }, mark }) => ({
+        id,
+        file: paths[0]?.split(/[/\\]/).at(-1) ?? '',
+        timeMs: Date.parse(time),
+        bytes: Number(tagOf(mark, 'bytes')),
+      }))
+      .sort((a, b) => a.timeMs - b.timeMs);
+  }
+
+  /** Takes no lock. Throws instead of ending unless it has yielded the whole file. */
+  async *read({ id, file, bytes }: StoredBackup): Chunks {
+    let seen = 0;
+    for await (const chunk of streamRestic(this.repository, ['--no-lock', 'dump', id, `/${file}`], this.options)) {
+      seen += chunk.length;
+      yield chunk;
+    }
+    if (seen !== bytes) throw new Error(`restic has read ${seen} bytes of the backup, instead of ${bytes}`);
+  }
+
+  /**
+   * Deletes the incomplete files, and those that the policy does not keep. Other snapshots stay. No `store` may be running.
+   * @param policy - flags of `restic forget`, such as `--keep-daily=7`, which apply to each name
+   */
+  async retain(policy: readonly string[]): Promise<void> {
+    // An incomplete file must not take the place of a complete one.
+    await this.#forgetUnpaired();
+    await this.run(['forget', `--tag=${DATA_TAG}`, '--group-by=paths', ...policy]);
+    if ((await this.#forgetUnpaired()) > 0) await this.run(['prune']);
+  }
+
+  async #forgetUnpaired(): Promise<number> {
+    const all = await this.#snapshots();
+    const paired = new Set(pairsIn(all).flatMap(({ data, mark }) => [data, mark]));
+    const ids = all.filter((each) => !paired.has(each)).map(({ id }) => id);
+    if (ids.length > 0) await this.run(['forget', ...ids]);
+    return ids.length;
+  }
+
+  async #snapshots(): Promise<readonly Snapshot[]> {
+    const json = await this.run(['--no-lock', 'snapshots', '--json', `--tag=${DATA_TAG}`, `--tag=${MARK_TAG}`]);
+    return decodeJson(SNAPSHOTS, json, { subject: "restic's list of snapshots" }) ?? [];
+  }
+}
+
+const tagOf = ({ tags }: Snapshot, name: string): string | undefined =>
+  tags.find((tag) => tag.startsWith(`${name}=`))?.slice(name.length + 1);
+
+function pairsIn(all: readonly Snapshot[]): readonly { readonly data: Snapshot; readonly mark: Snapshot }[] {
+  const marks = new Map(all.filter(({ tags }) => tags.includes(MARK_TAG)).map((mark) => [tagOf(mark, 'pair'), mark]));
+  return all.flatMap((data) => {
+    const mark = marks.get(tagOf(data, 'pair'));
+    return mark !== undefined && data.tags.includes(DATA_TAG) ? [{ data, mark }] : [];
+  });
+}

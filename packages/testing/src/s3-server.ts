@@ -1,0 +1,65 @@
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { eventually } from './eventually.js';
+import { ownLoopbackHost } from './loopback-host.js';
+import { Program } from './program.js';
+import { programOnPath } from './program-on-path.js';
+import { createTempDirectory, removeDirectory } from './temp-directory.js';
+
+const WEED = programOnPath('weed');
+
+/** Whether SeaweedFS is on the path. */
+export const hasSeaweedFs = WEED !== undefined;
+/** Whether restic is on the path. */
+export const hasRestic = programOnPath('restic') !== undefined;
+
+type Credentials = Readonly<Record<'AWS_ACCESS_KEY_ID' | 'AWS_SECRET_ACCESS_KEY', string>>;
+
+/** A real S3-compatible server on loopback, SeaweedFS, with the empty bucket `backups`. */
+export class S3Server {
+  readonly host = ownLoopbackHost();
+  readonly address: string = `http://${this.host}:8333`;
+  /** A place in the bucket, as restic names it. */
+  readonly repository: string = `s3:${this.address}/backups/steppe`;
+  readonly credentials: Credentials = { AWS_ACCESS_KEY_ID: 'writer', AWS_SECRET_ACCESS_KEY: 'secret-of-the-writer' };
+  readonly readOnly: Credentials = { AWS_ACCESS_KEY_ID: 'reader', AWS_SECRET_ACCESS_KEY: 'secret-of-the-reader' };
+  readonly #directory = createTempDirectory();
+  #program: Program | undefined;
+
+  static async start(): Promise<S3Server> {
+    const server = new S3Server();
+    await server.#run();
+    return server;
+  }
+
+  async stop(): Promise<void> {
+    this.#program?.kill('SIGKILL');
+    await this.#program?.exit;
+    removeDirectory(this.#directory);
+  }
+
+  async #run(): Promise<void> {
+    const at = (name: string): string => join(this.#directory, name);
+    const identity = ({ AWS_ACCESS_KEY_ID: name, AWS_SECRET_ACCESS_KEY }: Credentials, actions: string[]): object => ({
+      name,
+      credentials: [{ accessKey: name, secretKey: AWS_SECRET_ACCESS_KEY }],
+      actions,
+    });
+    const identities = [identity(this.credentials, ['Admin']), identity(this.readOnly, ['Read', 'List'])];
+    writeFileSync(at('s3.json'), JSON.stringify({ identities }));
+    mkdirSync(at('data'));
+    const args = [
+      ['server', `-dir=${at('data')}`, `-ip=${this.host}`, '-master.peers=none', '-master.telemetry=false'],
+      ['-master.volumeSizeLimitMB=256', '-volume.max=100', '-volume.minFreeSpace=0'],
+      ['-s3', `-s3.config=${at('s3.json')}`, '-s3.port.iceberg=0'],
+      [`-s3.localSocket=${at('s3.sock')}`, `-filer.localSocket=${at('filer.sock')}`],
+    ].flat();
+    this.#program = new Program(WEED ?? 'weed', args, { runner: [], cwd: this.#directory });
+    // The filer takes unsigned requests. The first file makes the master create volumes, which takes a moment.
+    await eventually(async () => {
+      const reply = await fetch(`http://${this.host}:8888/buckets/backups/ready`, { method: 'PUT', body: 'ready' });
+      if (!reply.ok) throw new Error(`SeaweedFS responded with ${reply.status}: ${await reply.text()}`);
+      await (await fetch(this.address)).text();
+    });
+  }
+}
