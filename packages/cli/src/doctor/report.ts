@@ -1,5 +1,5 @@
 import { CHECKS } from './checks/all-checks.js';
-import type { Facts, Finding, Gap, Severity } from './checks/check.js';
+import type { Facts, Finding, Gap, Outcome, Severity } from './checks/check.js';
 import { NODE_SAMPLE } from './facts/region-facts.js';
 import { NO_TOKEN } from './facts/region-reader.js';
 
@@ -38,11 +38,17 @@ const MAX_TEXT = 600;
 const ONLY_LOCAL =
   'Without a token, only this machine, its agent and its path to the leader were checked; -token adds the region.';
 
-export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
-  const results = CHECKS.filter(({ id, applies }) => !skipped.has(id) && applies?.(facts) !== false).map((check) => ({
+export const runChecks = (
+  facts: Facts,
+  skipped: ReadonlySet<string>,
+): readonly { readonly id: string; readonly outcomes: readonly Outcome[] }[] =>
+  CHECKS.filter(({ id, applies }) => !skipped.has(id) && applies?.(facts) !== false).map((check) => ({
     id: check.id,
     outcomes: check.judge(facts),
   }));
+
+export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
+  const results = runChecks(facts, skipped);
   const findings = results
     .flatMap(({ id, outcomes }) =>
       groupFindings(
@@ -76,14 +82,14 @@ function groupFindings(id: string, findings: readonly Finding[]): readonly Group
     (group) => {
       const [{ severity, cause, remedy, kind, values = {} }] = group;
       const subjects = subjectsOf(group);
-      const filled = remedy.replace(
-        /\b[A-Z_]{3,}\b/g,
-        (word) => (subjects.length === 1 ? values[word] : undefined) ?? word,
-      );
+      const filled = subjects.length === 1 ? filledRemedy({ remedy, values }) : remedy;
       return { id, kind, severity, subjects, cause: bounded(cause), remedy: filled };
     },
   );
 }
+
+export const filledRemedy = ({ remedy, values = {} }: Pick<Finding, 'remedy' | 'values'>): string =>
+  remedy.replace(/\b[A-Z_]{3,}\b/g, (word) => values[word] ?? word);
 
 const groupGaps = (id: string, gaps: readonly Gap[]): readonly GroupedGap[] =>
   groups(gaps, ({ reason }) => bounded(reason)).map((group) => ({
@@ -96,7 +102,7 @@ const subjectsOf = (group: readonly { readonly subject: string }[]): readonly st
   ...new Set(group.map(({ subject }) => bounded(subject))),
 ];
 
-const bounded = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);
+export const bounded = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);
 
 /** In the order of their first items. */
 export function groups<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {

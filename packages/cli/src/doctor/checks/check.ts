@@ -20,6 +20,8 @@ export interface Finding {
   readonly remedy: string;
   /** Which of its check's `kinds` it is. */
   readonly kind?: string;
+  /** Tells apart the problems that its check can find with one subject at once, such as two disks. */
+  readonly part?: string;
   /** Replace placeholders such as `NODE_ID` in the remedy, unless the finding is grouped with others. */
   readonly values?: Readonly<Record<string, string>>;
 }

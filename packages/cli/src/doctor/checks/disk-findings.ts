@@ -20,7 +20,7 @@ export function diskFindings(subject: string, disk: DiskSpace): readonly Finding
   const finding = (severity: Severity | undefined, free: string, remedy: string): readonly Finding[] =>
     severity === undefined
       ? []
-      : [{ severity, subject, cause: `The file system of ${path} has only ${free} free`, remedy }];
+      : [{ severity, subject, part: path, cause: `The file system of ${path} has only ${free} free`, remedy }];
   const collect = '`steppe system gc` lets nodes delete the files of ended allocations.';
   return [
     ...finding(

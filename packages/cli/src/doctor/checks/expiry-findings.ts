@@ -20,7 +20,10 @@ const REMEDIES = {
     'Restart the agent, which then renews it. If that fails, run `steppe join` on its machine again, with a new token.',
 };
 
-export function expiryFindings(subject: string, certificate: Expiring, nowMs: number): readonly Finding[] {
+export const expiryFindings = (subject: string, certificate: Expiring, nowMs: number): readonly Finding[] =>
+  judgeExpiry(subject, certificate, nowMs).map((finding) => ({ ...finding, part: certificate.kind }));
+
+function judgeExpiry(subject: string, certificate: Expiring, nowMs: number): readonly Finding[] {
   const { kind, file, startsMs, expiresMs, renewsItself } = certificate;
   const leftMs = expiresMs - nowMs;
   const named = `The ${kind} in ${file}`;

@@ -16,6 +16,7 @@ export const healthFinding = (
 ): Finding => ({
   severity: result.isFailed ? 'critical' : 'warning',
   subject,
+  part: result.name,
   cause: result.message,
   remedy: hasCode(result, 'OVERLOADED')
     ? SLOW_DOWN

@@ -8,7 +8,8 @@ const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
 const RETRY =
   'After a repair outside the job, `steppe job eval -force-reschedule -namespace=NAMESPACE JOB` replaces failed allocations.';
 
-export const jobSubject = ({ namespace, id }: UnhealthyJob): string => `job ${shorten(id)} in ${namespace}`;
+export const jobSubject = ({ namespace, id }: Pick<UnhealthyJob, 'namespace' | 'id'>): string =>
+  `job ${shorten(id)} in ${namespace}`;
 
 export const jobValues = ({ namespace, id }: UnhealthyJob): Readonly<Record<string, string>> => ({
   NAMESPACE: shellWord(namespace),

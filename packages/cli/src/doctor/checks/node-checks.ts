@@ -11,7 +11,7 @@ import { shorten } from '@steppe/values';
 import { hasLeft, nodeSubject } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 
-type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause'>;
+type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause' | 'part'>;
 
 export const START_AGENT =
   "Run `steppe-worker start` on the node's machine; if that fails, `steppe-worker doctor` there says why. The program steppe has both commands too.";
@@ -151,6 +151,7 @@ const driverProblems = ({ Drivers }: NodeListStub): readonly Problem<keyof typeo
     .slice(0, MAX_DRIVERS)
     .map(([name, { HealthDescription }]) => ({
       kind: 'unhealthy',
+      part: name,
       severity: 'warning',
       cause: `Its driver ${shorten(name)} is unhealthy: ${HealthDescription}`,
     }));

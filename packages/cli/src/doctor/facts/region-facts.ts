@@ -1,5 +1,6 @@
 import type {
   AgentMember,
+  ApiClient,
   CSIPlugin,
   CSIVolumeListStub,
   NodeListStub,
@@ -7,7 +8,7 @@ import type {
   SchedulerConfiguration,
 } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
-import { collectDomainFacts, type DomainFacts } from '@steppe/apps/internal';
+import type { DomainFacts } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
@@ -67,7 +68,7 @@ export const serverName = ({ ID, Name }: { readonly ID: string; readonly Name: s
 
 export async function collectRegionFacts(
   connection: ConnectionOptions,
-  { allNodes }: { readonly allNodes: boolean },
+  { allNodes, readerFor }: { readonly allNodes: boolean; readonly readerFor?: (client: ApiClient) => RegionReader },
   deadline: Deadline,
 ): Promise<RegionFacts> {
   const client = createClient({ ...connection, retries: 0 }, connection.environment);
@@ -77,7 +78,7 @@ export async function collectRegionFacts(
   const health = await deadline.attempt((options) => readHealth(direct, options));
   if ('missing' in health) return unreachable(address, health);
 
-  const reader = new RegionReader(client, deadline);
+  const reader = readerFor?.(client) ?? new RegionReader(client, deadline);
   const reading = { leader: reader.leader(), servers: reader.servers(connection.region), nodes: reader.nodes() };
   const ask = async (subject: string, flag: string, target: AgentTarget): Promise<AgentFacts> => ({
     subject,
@@ -90,7 +91,7 @@ export async function collectRegionFacts(
     ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
-  const domains = collectDomainFacts(client, deadline);
+  const domains = reader.domains();
   const scheduler = reading.leader.then((leader) => (valueOf(leader)?.address ? reader.scheduler() : undefined));
   const apps = reader.apps();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([

@@ -13,7 +13,7 @@ import {
   type SchedulerConfiguration,
 } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { hasFaultyHelper } from '@steppe/apps/internal';
+import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
 import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
@@ -70,34 +70,56 @@ const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 const { text } = untrusted;
 const LEADER = v.string('the response is not an address');
 const VOLUME = lenient.object({ ID: text, NodeID: text, NodeStatus: text });
-const JOBS = v.array(
-  lenient.object({
-    Namespace: text,
-    ID: text,
-    ParentID: text,
-    Status: text,
-    Reason: text,
-    Task: text,
-    Volume: v.optional(VOLUME),
-  }),
-  'the response is not a list',
-);
+const JOB = lenient.object({
+  Namespace: text,
+  ID: text,
+  ParentID: text,
+  Status: text,
+  Reason: text,
+  Task: text,
+  Volume: v.optional(VOLUME),
+  AllocID: text,
+  ChildID: text,
+  DeploymentID: text,
+  Group: text,
+  JobStatus: text,
+  Periodic: lenient.flag,
+  SubmitTime: untrusted.number,
+});
+const JOBS = v.array(JOB, 'the response is not a list');
+
+/** The health of a job. */
+export type HealthRow = v.InferOutput<typeof JOB>;
+
+export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[] =>
+  rows
+    // A parent has the health of its last run, and earlier runs no longer matter.
+    .filter((job) => job.ParentID === '' && job.Status !== 'healthy')
+    // A deployment names a task only if a check of it does not pass.
+    .filter((job) => job.Status !== 'deploying' || job.Task !== '')
+    .map((job) => ({
+      namespace: job.Namespace,
+      id: job.ID,
+      status: job.Status,
+      reason: job.Reason,
+      volume: job.Volume,
+    }));
 
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
 export class RegionReader {
-  readonly #client: ApiClient;
-  readonly #deadline: Deadline;
+  protected readonly client: ApiClient;
+  protected readonly deadline: Deadline;
   #tokenProblem: Promise<string | undefined> | undefined;
 
   constructor(client: ApiClient, deadline: Deadline) {
-    this.#client = client;
-    this.#deadline = deadline;
+    this.client = client;
+    this.deadline = deadline;
   }
 
   leader(): Promise<Fact<LeaderAnswer>> {
-    return this.#deadline.attempt(async (options) => {
+    return this.deadline.attempt(async (options) => {
       const sentMs = Date.now();
-      const { header, body } = await this.#client.download('/v1/status/leader', { stale: true }, options);
+      const { header, body } = await this.client.download('/v1/status/leader', { stale: true }, options);
       // The header has whole seconds.
       const date = offsetOfReply(Date.parse(header('date') ?? '') + 500, sentMs, Date.now());
       const address = decodeValue(LEADER, await json(body));
@@ -107,23 +129,23 @@ export class RegionReader {
 
   /** The servers that have not left. @param region - default: that of the server that answers */
   servers(region: string): Promise<Fact<readonly AgentMember[]>> {
-    return this.#read('node:read', async (options) => {
-      const { Members, ServerRegion } = await this.#client.get('/v1/agent/members', { stale: true }, options);
+    return this.read('node:read', async (options) => {
+      const { Members, ServerRegion } = await this.client.get('/v1/agent/members', { stale: true }, options);
       return Members.filter(({ Tags, Status }) => Tags?.['region'] === (region || ServerRegion) && Status !== 'left');
     });
   }
 
   /** The only list of voters that needs no leader. */
   peers(): Promise<Fact<readonly RaftServer[]>> {
-    return this.#read('the type management', async (options) => {
-      const { Servers } = await this.#client.get('/v1/operator/raft/configuration', { stale: true }, options);
+    return this.read('the type management', async (options) => {
+      const { Servers } = await this.client.get('/v1/operator/raft/configuration', { stale: true }, options);
       return Servers ?? [];
     });
   }
 
   autopilot(): Promise<Fact<OperatorHealthReply>> {
-    return this.#read('operator:read', async (options) => {
-      const report = await this.#client.get('/v1/operator/autopilot/health', {}, options).catch(reportIn);
+    return this.read('operator:read', async (options) => {
+      const report = await this.client.get('/v1/operator/autopilot/health', {}, options).catch(reportIn);
       if (isAutopilotReport(report)) return report;
       throw new Error('the response is not a health report');
     });
@@ -131,43 +153,31 @@ export class RegionReader {
 
   nodes(): Promise<Fact<readonly NodeListStub[]>> {
     return this.#fetchPages('node:read', (page, options) =>
-      this.#client.page('/v1/nodes', { ...page, resources: true }, options),
+      this.client.page('/v1/nodes', { ...page, resources: true }, options),
     );
   }
 
-  jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
-    return this.#fetchPages('list-jobs and read-job', async (page, options) => {
-      const query = { ...page, namespace: '*', status: 'failing,degraded,blocked,deploying' };
-      const { header, body } = await this.#client.download('/v1/jobs/health', query, options);
-      const jobs = decodeValue(JOBS, await json(body));
-      // A parent has the health of its last run, and earlier runs no longer matter.
-      const value = jobs
-        .filter((job) => job.ParentID === '')
-        // A deployment names a task only if a check of it does not pass.
-        .filter((job) => job.Status !== 'deploying' || job.Task !== '')
-        .map((job) => ({
-          namespace: job.Namespace,
-          id: job.ID,
-          status: job.Status,
-          reason: job.Reason,
-          volume: job.Volume,
-        }));
-      return { value, nextToken: header('x-nomad-nexttoken') ?? '' };
-    });
+  async jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
+    const rows = await this.listHealth('failing,degraded,blocked,deploying');
+    return 'missing' in rows ? rows : { value: unhealthyIn(rows.value) };
+  }
+
+  domains(): Promise<DomainFacts | undefined> {
+    return collectDomainFacts(this.client, this.deadline);
   }
 
   /** Those that are not stopped. */
   async apps(): Promise<Fact<readonly AppFacts[]>> {
     const jobs = await this.#fetchPages('list-jobs', (page, options) =>
-      this.#client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
+      this.client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
     );
     if ('missing' in jobs) return jobs;
     // A job that was copied from an app has its helper too, whatever its type or ID.
     const apps = jobs.value.filter((job) => !job.Stop && (hasAppMark(marksOf(job)) || namesBuildRules(marksOf(job))));
     const value = await mapLimit(apps, APPS_AT_ONCE, async (app): Promise<AppFacts> => {
       const key = { namespace: app.Namespace, id: app.ID };
-      const isFaulty = await this.#read('read-job', async (options) => {
-        const job = await unlessMissing(this.#client.get('/v1/job/{id}', { ...key, stale: true }, options));
+      const isFaulty = await this.read('read-job', async (options) => {
+        const job = await unlessMissing(this.client.get('/v1/job/{id}', { ...key, stale: true }, options));
         return job !== undefined && hasFaultyHelper(job);
       });
       return { ...key, hasJobFile: !isAppService(marksOf(app)), hasFaultyHelper: isFaulty };
@@ -177,20 +187,20 @@ export class RegionReader {
 
   /** A list of all namespaces silently omits those that the token may not see. */
   async canSeeAllJobs(): Promise<Fact<unknown>> {
-    return this.#read('list-jobs and read-job in namespace "*"', (options) =>
-      this.#client
+    return this.read('list-jobs and read-job in namespace "*"', (options) =>
+      this.client
         .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
         .then(({ body }) => json(body)),
     );
   }
 
   degradedCsiPlugins(): Promise<Fact<readonly CSIPlugin[]>> {
-    return this.#read('plugin:read', async (options) => {
-      const degraded = (await this.#client.get('/v1/plugins', { type: 'csi', stale: true }, options)).filter(
+    return this.read('plugin:read', async (options) => {
+      const degraded = (await this.client.get('/v1/plugins', { type: 'csi', stale: true }, options)).filter(
         (each) => each.NodesHealthy < each.NodesExpected || each.ControllersHealthy < each.ControllersExpected,
       );
       const plugins = await mapLimit(degraded, PLUGINS_AT_ONCE, ({ ID: id }) =>
-        this.#client.get('/v1/plugin/csi/{id}', { id, stale: true }, options).catch((error: unknown) => {
+        this.client.get('/v1/plugin/csi/{id}', { id, stale: true }, options).catch((error: unknown) => {
           // Its last instance has stopped since it was listed.
           if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
           throw error;
@@ -201,39 +211,47 @@ export class RegionReader {
   }
 
   scheduler(): Promise<Fact<SchedulerConfiguration>> {
-    return this.#read(
+    return this.read(
       'operator:read',
-      async (options) => (await this.#client.get('/v1/operator/scheduler/configuration', {}, options)).SchedulerConfig,
+      async (options) => (await this.client.get('/v1/operator/scheduler/configuration', {}, options)).SchedulerConfig,
     );
   }
 
   csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
     return this.#fetchPages('list-jobs', (page, options) =>
-      this.#client.page('/v1/volumes?type=csi', { ...page, namespace: '*' }, options),
+      this.client.page('/v1/volumes?type=csi', { ...page, namespace: '*' }, options),
     );
   }
 
   async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
-    const settings = await this.#read('agent:read', (options) => readSettings(this.#client, target, options));
+    const settings = await this.read('agent:read', (options) => readSettings(this.client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
     const { nodeId, publicAddresses } = settings.value;
     // Second, so that its round trip, which limits the precision of the clock, has no handshake.
     return {
       settings,
-      diagnostics: await this.#read('agent:read', (options) => readDiagnostics(this.#client, target, options)),
+      diagnostics: await this.read('agent:read', (options) => readDiagnostics(this.client, target, options)),
       ...(nodeId !== '' && {
         attributes: await this.#attributes(nodeId),
-        isolation: await this.#read('agent:read', (options) => readIsolation(this.#client, target, options)),
+        isolation: await this.read('agent:read', (options) => readIsolation(this.client, target, options)),
         ...(publicAddresses.length > 0 && {
-          taskPorts: await this.#read('node:read', (options) => readTaskPorts(this.#client, nodeId, options)),
+          taskPorts: await this.read('node:read', (options) => readTaskPorts(this.client, nodeId, options)),
         }),
       }),
     };
   }
 
+  protected listHealth(status: string): Promise<Fact<readonly HealthRow[]>> {
+    return this.#fetchPages('list-jobs and read-job', async (page, options) => {
+      const query = { ...page, namespace: '*', status };
+      const { header, body } = await this.client.download('/v1/jobs/health', query, options);
+      return { value: decodeValue(JOBS, await json(body)), nextToken: header('x-nomad-nexttoken') ?? '' };
+    });
+  }
+
   #attributes(id: string): Promise<Fact<NodeAttributes>> {
-    return this.#read('node:read', async (options) => {
-      const { Attributes } = await this.#client.get('/v1/node/{id}', { id, stale: true }, options);
+    return this.read('node:read', async (options) => {
+      const { Attributes } = await this.client.get('/v1/node/{id}', { id, stale: true }, options);
       return Attributes ?? {};
     });
   }
@@ -249,7 +267,7 @@ export class RegionReader {
     let next: string | undefined;
     do {
       const query = { stale: true, per_page: PAGE_SIZE, next_token: next };
-      const page = await this.#read(permission, (options) => read(query, options));
+      const page = await this.read(permission, (options) => read(query, options));
       if ('missing' in page) return page;
       for (const item of page.value.value ?? []) items.push(item);
       next = page.value.nextToken;
@@ -257,8 +275,8 @@ export class RegionReader {
     return { value: items };
   }
 
-  #read<T>(permission: string, read: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
-    return this.#deadline.attempt((options) =>
+  protected read<T>(permission: string, read: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
+    return this.deadline.attempt((options) =>
       read(options).catch(async (error: unknown) => {
         if (!(error instanceof UnexpectedResponse)) throw error;
         if (error.status === 404 && !/node/i.test(error.body)) throw new Error(NOT_SUPPORTED);
@@ -271,9 +289,9 @@ export class RegionReader {
 
   /** `undefined` if the token is valid. */
   async #checkToken(): Promise<string | undefined> {
-    if (!this.#client.hasToken) return NO_TOKEN;
-    const isValid = await this.#deadline.attempt((options) =>
-      this.#client.get('/v1/acl/token/self', { stale: true }, options).then(
+    if (!this.client.hasToken) return NO_TOKEN;
+    const isValid = await this.deadline.attempt((options) =>
+      this.client.get('/v1/acl/token/self', { stale: true }, options).then(
         () => true,
         (error: unknown) => !(error instanceof UnexpectedResponse && [403, 404].includes(error.status)),
       ),
