@@ -39,6 +39,15 @@ skipUnless(test, reason === undefined, reason ?? '')(
     );
     await reader.follow(stepsOf('Restore'));
     expect(await sql('select count(*) from orders')).toContain('100000');
+
+    const [settings, load] = stepsOf('Scheduled backups').map(({ commands }) => commands[0]?.line);
+    const inProject = (line: string) => reader.on('workstation', `(cd ${project}; ${line})`);
+    await inProject(
+      `${settings}\n${DEPLOY} -healthy-deadline=3m && steppe app volume save dumps /run/shared/dumps.tgz`,
+    );
+    await sql('delete from orders');
+    await inProject(`steppe app stop && steppe app volume restore dumps /run/shared/dumps.tgz && ${load} < /dev/null`);
+    expect(await sql('select count(*) from orders')).toContain('100000');
   },
   900_000,
 );

@@ -1,6 +1,8 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, eventually, skipUnless, writeFiles } from '@steppe/testing';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { whyNoHosts } from '../docs/test-hosts.js';
 import { DEPLOY, InitCluster } from './init-cluster.js';
 
@@ -69,6 +71,31 @@ skipUnless(
     );
     expect(await run('steppe app list -namespace="*"')).toMatch(/shop +team +degraded +1/);
   });
+
+  test('the backup command saves SQLite while it is written to, and leaves no copy behind', async () => {
+    const manifest = readFileSync(join(project, 'package.json'), 'utf8');
+    const { name, steppe } = JSON.parse(manifest);
+    const backup = `test ! -e /data/fail || { echo no luck; exit 3; }; sqlite3 /data/shop.db "vacuum into '$STEPPE_BACKUP_DIR/data/shop.db'"`;
+    writeFiles(project, { 'package.json': JSON.stringify({ name, steppe: { ...steppe, backup } }) });
+    expect(await run(DEPLOY)).toContain('The backup command changes from none to');
+    const writer = `(echo "pragma journal_mode=wal; create table t(a);"; while ! test -e /data/fail; do echo "insert into t values (1);"; done) | sqlite3 -cmd ".timeout 9000" /data/shop.db`;
+    await run(`setsid steppe app run -i=false '${writer}' > /dev/null 2>&1 < /dev/null & true`);
+    await eventually(() => run(`steppe app run -i=false 'test -s /data/shop.db-wal'`));
+
+    expect(await run('steppe app volume save data /run/shared/live.tgz')).not.toContain('Warning');
+    const check = `sqlite3 shop.db 'pragma integrity_check; select count(*) > 0 from t'`;
+    expect(await run(`cd $(mktemp -d); tar -xf /run/shared/live.tgz; ls; ${check}`)).toBe('shop.db\nok\n1\n');
+    const findCopies = (): Promise<string> =>
+      cluster.reader.on('client-1', 'find /var/lib/steppe* -path "*/tmp/backup"');
+    await eventually(async () => expect(await findCopies()).toBe(''));
+
+    await run(`steppe app run -i=false 'touch /data/fail'`);
+    expect(await refused('steppe app volume save data /run/shared/failed.tgz')).toMatch(
+      /no luck[^]*command has failed/,
+    );
+    writeFiles(project, { 'package.json': manifest });
+    await run(`${DEPLOY} && steppe app run -i=false 'rm /data/*'`);
+  }, 300_000);
 
   test('an archive brings the app back from a lost node, and nothing starts it on an empty volume', async () => {
     await run(
