@@ -70,7 +70,7 @@ skipUnless(
       expect(open({ credentials: wrongKey })).rejects.toThrow('signature'),
       expect(open({ url: `s3:${s3.address}/other` })).rejects.toThrow('bucket does not exist'),
       expect(open({ url: `${s3.repository}-2` })).rejects.toThrow('There is no repository at'),
-      expect(open({ url: `s3:http://${await closedPort()}/b` })).rejects.toThrow('connection refused'),
+      expect(open({ url: `s3:http://${await closedPort()}/backups` })).rejects.toThrow('connection refused'),
       expect(Restic.open(restic.repository, withoutRestic)).rejects.toThrow('restic is not installed'),
       // restic cannot be found here, so that a fault of the check does not let it ask the cloud for credentials.
       expect(Restic.open({ ...restic.repository, credentials: {} }, withoutRestic)).rejects.toThrow(
