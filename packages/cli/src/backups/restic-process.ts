@@ -31,6 +31,8 @@ export async function* streamRestic(
   const env = {
     ...variablesIn(environment, INHERITED),
     ...variablesIn(repository.credentials),
+    // restic's own advice for small machines.
+    GOGC: '20',
     RESTIC_REPOSITORY: repository.url,
     RESTIC_PASSWORD: repository.passphrase,
   };
@@ -41,6 +43,8 @@ export async function* streamRestic(
     failure ??= reason;
     if (child.kill('SIGINT')) killer ??= setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
     child.stdin.destroy();
+    // A reader has no lock to remove, and would wait until somebody takes its output.
+    if (args.includes('--no-lock')) child.stdout.destroy();
   };
   const closed = new Promise<number | null>((resolve) => child.once('close', resolve));
   child.on('error', (error: NodeJS.ErrnoException) => void (failure ??= startError(error)));
@@ -65,8 +69,10 @@ export async function* streamRestic(
   try {
     yield* child.stdout;
     const code = await closed;
-    if (failure !== undefined) throw failure;
-    if (code !== 0 || !isFed) throw new Error(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`);
+    if (code !== 0 || !isFed || failure !== undefined)
+      throw new Error(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`);
+  } catch (error) {
+    throw failure ?? error;
   } finally {
     release();
     stop(undefined);

@@ -14,16 +14,24 @@ const DATA_TAG = 'steppe';
 const MARK_TAG = 'steppe-complete';
 const ABSENT = /specified key does not exist|config: no such file/i;
 
-const SNAPSHOTS = v.nullable(
-  v.array(v.object({ id: v.string(), time: v.string(), paths: v.array(v.string()), tags: v.array(v.string()) })),
-);
-type Snapshot = NonNullable<v.InferOutput<typeof SNAPSHOTS>>[number];
+const STRINGS = v.array(v.string());
+const SNAPSHOT = v.object({ id: v.string(), time: v.string(), hostname: v.string(), paths: STRINGS, tags: STRINGS });
+type Snapshot = v.InferOutput<typeof SNAPSHOT>;
+
+interface Options extends ResticOptions {
+  /** The ID of the region that writes. Regions may share a repository. */
+  readonly host?: string;
+  /** Creates an absent repository, but no bucket. */
+  readonly creates?: boolean;
+}
 
 /** A complete file in a repository. */
 export interface StoredBackup {
   /** That of restic's snapshot. Its first eight characters are shown. */
   readonly id: string;
   readonly file: string;
+  /** The `host` that has stored it. */
+  readonly host: string;
   /** When restic began to read it. */
   readonly timeMs: number;
   readonly bytes: number;
@@ -37,14 +45,11 @@ export interface StoredBackup {
 export class Restic {
   private constructor(
     readonly repository: Repository,
-    private readonly options: ResticOptions,
+    private readonly options: Options,
   ) {}
 
-  /**
-   * Checks the address, the credentials and the passphrase, which needs no write access.
-   * @param options - with `creates`, an absent repository is created, but no bucket
-   */
-  static async open(repository: Repository, options: ResticOptions & { readonly creates?: boolean }): Promise<Restic> {
+  /** Checks the address, the credentials and the passphrase, which needs no write access. */
+  static async open(repository: Repository, options: Options): Promise<Restic> {
     checkRepository(repository);
     const restic = new Restic(repository, options);
     const reason = (): Error => new Error(`it has not answered within ${OPEN_TIMEOUT_MS / 1_000} seconds`);
@@ -74,7 +79,7 @@ export class Restic {
     const pair = `pair=${randomUUID()}`;
     const backUp = (name: string, tags: readonly string[], input: Chunks): Promise<string> =>
       this.run(
-        ['backup', '--force', '--host=steppe', `--tag=${tags.join(',')}`, '--stdin', `--stdin-filename=${name}`],
+        ['backup', '--force', this.#hostFlag, `--tag=${tags.join(',')}`, '--stdin', `--stdin-filename=${name}`],
         input,
       );
     let bytes = 0;
@@ -92,8 +97,9 @@ export class Restic {
   /** The complete files, oldest first. Takes no lock. */
   async list(): Promise<readonly StoredBackup[]> {
     return pairsIn(await this.#snapshots())
-      .map(({ data: { id, time, paths }, mark }) => ({
+      .map(({ data: { id, time, hostname, paths }, mark }) => ({
         id,
+        host: hostname,
         file: paths[0]?.split(/[/\\]/).at(-1) ?? '',
         timeMs: Date.parse(time),
         bytes: Number(tagOf(mark, 'bytes')),
@@ -112,27 +118,38 @@ export class Restic {
   }
 
   /**
-   * Deletes the incomplete files, and those that the policy does not keep. Other snapshots stay. No `store` may be running.
+   * Deletes the incomplete files, and those that the policy does not keep. Those of other hosts stay. No `store` of this one may be running.
    * @param policy - flags of `restic forget`, such as `--keep-daily=7`, which apply to each name
    */
   async retain(policy: readonly string[]): Promise<void> {
     // An incomplete file must not take the place of a complete one.
     await this.#forgetUnpaired();
-    await this.run(['forget', `--tag=${DATA_TAG}`, '--group-by=paths', ...policy]);
-    if ((await this.#forgetUnpaired()) > 0) await this.run(['prune']);
+    await this.run(['forget', this.#hostFlag, `--tag=${DATA_TAG}`, '--group-by=paths', ...policy]);
+    await this.#forgetUnpaired();
+    await this.run(['prune']);
   }
 
-  async #forgetUnpaired(): Promise<number> {
-    const all = await this.#snapshots();
+  get #hostFlag(): string {
+    return `--host=${this.options.host ?? 'steppe'}`;
+  }
+
+  async #forgetUnpaired(): Promise<void> {
+    const all = await this.#snapshots(this.#hostFlag);
     const paired = new Set(pairsIn(all).flatMap(({ data, mark }) => [data, mark]));
     const ids = all.filter((each) => !paired.has(each)).map(({ id }) => id);
     if (ids.length > 0) await this.run(['forget', ...ids]);
-    return ids.length;
   }
 
-  async #snapshots(): Promise<readonly Snapshot[]> {
-    const json = await this.run(['--no-lock', 'snapshots', '--json', `--tag=${DATA_TAG}`, `--tag=${MARK_TAG}`]);
-    return decodeJson(SNAPSHOTS, json, { subject: "restic's list of snapshots" }) ?? [];
+  async #snapshots(...filters: readonly string[]): Promise<readonly Snapshot[]> {
+    const json = await this.run([
+      '--no-lock',
+      'snapshots',
+      '--json',
+      `--tag=${DATA_TAG}`,
+      `--tag=${MARK_TAG}`,
+      ...filters,
+    ]);
+    return decodeJson(v.nullable(v.array(SNAPSHOT)), json, { subject: "restic's list of snapshots" }) ?? [];
   }
 }
 
