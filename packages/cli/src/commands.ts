@@ -18,6 +18,7 @@ import { MONITOR_GROUP } from './monitor/commands.js';
 import { NAMESPACE_GROUP } from './namespace/commands.js';
 import { NODE_GROUP } from './node/commands.js';
 import { NODE_POOL_GROUP } from './node-pool/commands.js';
+import { NOTIFICATIONS_GROUP } from './notifications/commands.js';
 import { OPERATOR_GROUP } from './operator/commands.js';
 import { PLUGIN_GROUP } from './plugin/commands.js';
 import { PROFILE_GROUP } from './profile/commands.js';
@@ -55,6 +56,7 @@ const GROUPS: readonly CommandGroup[] = [
   LOGIN_GROUP,
   MACHINE_GROUP,
   MONITOR_GROUP,
+  NOTIFICATIONS_GROUP,
   OPERATOR_GROUP,
   PLUGIN_GROUP,
   PROFILE_GROUP,

@@ -12,7 +12,7 @@ import { issuerArguments, proxyArguments } from './traefik-arguments.js';
 export const PROXY_TASK = 'traefik';
 export const ISSUER_TASK = 'issuer';
 export const CONTROLLER_TASK = 'controller';
-export const TRIAL_JOB = `${INGRESS}-trial`;
+const TRIAL_JOB = `${INGRESS}-trial`;
 
 const MOUNTS = [{ Volume: CERTIFICATES, Destination: VOLUME_DIRECTORY }];
 const seconds = (count: number): number => nanoseconds(count * 1_000);

@@ -5,10 +5,9 @@ import { readBody } from '@steppe/runtime/http/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import { execIn } from '#workstation';
-import { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
-import { planJob, registerJob } from '../apply/register-job.js';
+import { runTrial } from '../built-in/trial.js';
 import { appError } from '../errors.js';
-import { PROXY_TASK, TRIAL_JOB, trialJob } from './ingress-job.js';
+import { PROXY_TASK, trialJob } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import type { IngressSettings } from './ingress-settings.js';
 import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
@@ -84,28 +83,14 @@ export async function tryProgram(
   settings: IngressSettings,
   { nodeId, pullsAgain }: { readonly nodeId: string; readonly pullsAgain: boolean },
 ): Promise<string | undefined> {
-  const { client, report } = session;
-  const job = trialJob(settings, nodeId, pullsAgain);
-  const purge = (): Promise<unknown> => client.delete('/v1/job/{id}', { id: TRIAL_JOB, purge: true });
-  await purge();
-  if (Object.keys((await planJob(client, job.Job)).FailedTGAllocs ?? {}).length > 0) return undefined;
-  report({ type: 'progress', message: `Trying ${oneLine(settings.source)}` });
-  const { JobModifyIndex } = await registerJob(client, job, 0);
-  const trial = await awaitAllocation(session, TRIAL_JOB, (all) =>
-    all.find((each) => each.CreateIndex >= JobModifyIndex && hasEnded(each)),
+  const trial = await runTrial(session, trialJob(settings, nodeId, pullsAgain), () =>
+    session.report({ type: 'progress', message: `Trying ${oneLine(settings.source)}` }),
   );
-  const { ID: id, ClientStatus, TaskStates } = trial;
-  const output = await client
-    .download('/v1/client/fs/logs/{id}', { id, task: PROXY_TASK, type: 'stdout', plain: true })
-    .then(({ body }) => readBody(body, MAX_VERSION_BYTES))
-    .catch(() => '');
-  await purge();
-  if (ClientStatus === 'complete') return String(output);
-  const event = TaskStates?.[PROXY_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));
+  if (trial?.failure === undefined) return trial?.output;
   throw appError(
     'APP_REFUSED',
     oneLine(
-      `The ingress stays as it is, because \`${settings.source} version\` has failed on its node: ${event?.DisplayMessage ?? ClientStatus}`,
+      `The ingress stays as it is, because \`${settings.source} version\` has failed on its node: ${trial.failure}`,
     ),
   );
 }

@@ -12,12 +12,14 @@ export { planJob, registerJob, requireRoom } from '../apply/register-job.js';
 export {
   applyJobPolicy,
   ensureNamespace,
+  hasNamespace,
   hasSandbox,
   programTask,
   unlessWithoutAcl,
 } from '../built-in/built-in-job.js';
 export { listProgram, sendProgram } from '../built-in/program-files.js';
 export type { ShippedProgram } from '../built-in/program-files.js';
+export { runTrial } from '../built-in/trial.js';
 export type { AppChoice } from '../choice/app-choice.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';

@@ -1,0 +1,123 @@
+import type { ApiClient, NodeListStub } from '@steppe/api';
+import {
+  applyJobPolicy,
+  awaitAllocation,
+  ensureNamespace,
+  hasNamespace,
+  registerJob,
+  requireRoom,
+} from '@steppe/apps/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { eventPrinter } from '../app/event-printer.js';
+import { skippedChecks } from '../doctor/skipped-checks.js';
+import { readInventory } from '../machine/inventory.js';
+import { resolveNodeId } from '../node/node-lookup.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
+import { hostOf } from './delivery.js';
+import { formatOf } from './formats.js';
+import { readReceiver, RECEIVER_FLAGS } from './receiver-flags.js';
+import { createNotificationsClient, readOwnWatcher } from './stored-watcher.js';
+import { sendWatcherProgram, tryDelivery, type Trial } from './try-delivery.js';
+import { NOTIFICATIONS, writeSettings, type Settings } from './variables.js';
+import { WATCHER_POLICY, watcherJob, type Placement } from './watcher-job.js';
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  ...RECEIVER_FLAGS,
+  skip: { kind: 'strings', value: 'check', usage: 'checks or groups to skip, as for doctor; initially none' },
+  node: { kind: 'string', value: 'node id or prefix', usage: 'the only node that may run the watcher; initially any' },
+} as const satisfies FlagTable;
+
+interface Context {
+  readonly flags: FlagValues<typeof FLAGS>;
+  readonly io: CliIo;
+}
+
+export const notificationsEnable = defineCommand({
+  flags: FLAGS,
+  takes: '',
+  help: 'Runs a job that watches the region as `steppe doctor` does, and tells a webhook when a problem begins or ends. It first sends a test message from a node, and changes nothing if that fails. Settings carry over to later runs; an empty -ping, -skip or -node removes one.',
+  run: async (context) => {
+    const client = createNotificationsClient(context);
+    const settings = await chooseSettings(client, context);
+    const existed = await hasNamespace(client, NOTIFICATIONS);
+    await ensureNamespace(client, NOTIFICATIONS, 'The watcher of `steppe notifications`');
+    const trial = { client, io: context.io, settings, program: await sendWatcherProgram(client) };
+    const placement = await tryNodes(trial, context).catch(async (error: unknown) => {
+      if (!existed) await client.delete('/v1/namespace/{name}', { name: NOTIFICATIONS }).catch(() => undefined);
+      throw error;
+    });
+    await startWatcher(trial, placement);
+    return 0;
+  },
+});
+
+async function chooseSettings(client: ApiClient, { flags, io }: Context): Promise<Settings> {
+  const given = await readReceiver(flags, io);
+  const earlier = (await readOwnWatcher(client)).settings;
+  const skip = flags.skip?.flatMap((each) => each.split(/[\s,]+/)).filter(Boolean) ?? earlier?.skip ?? [];
+  skippedChecks(skip);
+  const webhook = given.webhook ?? earlier?.webhook;
+  if (!webhook) throw new UsageError('Name the receiver with -webhook, -webhook-file or STEPPE_WEBHOOK');
+  const keptFormat = hostOf(webhook) === hostOf(earlier?.webhook) ? earlier?.format : undefined;
+  return {
+    webhook,
+    format: given.format ?? keptFormat ?? formatOf(new URL(webhook)),
+    ping: given.ping ?? earlier?.ping ?? '',
+    skip,
+    node: flags.node === undefined ? (earlier?.node ?? '') : await resolveNodeId(client, flags.node),
+  };
+}
+
+const canWatch = ({ Status, Unheard, SchedulingEligibility, Drivers }: NodeListStub): boolean =>
+  Status === 'ready' &&
+  Unheard !== true &&
+  SchedulingEligibility === 'eligible' &&
+  Drivers['node']?.Attributes?.['driver.node.isolation']?.includes('sandbox') === true;
+
+/** The token of the watcher reads all jobs, so the machines of servers come first. A second one gets a standby. */
+async function tryNodes(trial: Trial, context: Context): Promise<Placement> {
+  const { client, program, settings } = trial;
+  const only = settings.node;
+  const onServers = (await readInventory(context)).flatMap((each) => (each.server && each.client?.id) ?? []);
+  const rank = ({ ID }: NodeListStub): number => Number(!onServers.includes(ID));
+  const nodes = (await client.get('/v1/nodes'))
+    .filter((node) => canWatch(node) && (only === '' || node.ID === only))
+    .toSorted((a, b) => rank(a) - rank(b) || a.CreateIndex - b.CreateIndex);
+  const chosen: string[] = [];
+  for (const node of nodes) {
+    if (chosen.length >= (onServers.includes(node.ID) ? 2 : 1)) break;
+    if (await tryDelivery(trial, node)) chosen.push(node.ID);
+  }
+  if (chosen.length === 0)
+    throw new Error(
+      `${only === '' ? 'No node is' : `The node ${only.slice(0, 8)} of -node is not`} ready and eligible, with the sandbox of the node driver and room for the watcher; see \`steppe node status\`.`,
+    );
+  const placement = { only, chosen, onServers };
+  await requireRoom(client, watcherJob(program, placement, 0));
+  return placement;
+}
+
+async function startWatcher(trial: Trial, placement: Placement): Promise<void> {
+  const { client, io, program, settings } = trial;
+  const { job, isTrusted, allocations } = await readOwnWatcher(client);
+  const [stranger] = isTrusted ? [] : allocations;
+  if (stranger !== undefined)
+    throw new Error(
+      `The allocation ${stranger.ID.slice(0, 8)} in the namespace ${NOTIFICATIONS} would get the policy of the watcher. Stop its job, and try again when it has ended.`,
+    );
+  const index = await writeSettings(client, NOTIFICATIONS, settings);
+  await applyJobPolicy(client, NOTIFICATIONS, WATCHER_POLICY);
+  await registerJob(client, { Job: watcherJob(program, placement, index) }, job?.JobModifyIndex ?? 0);
+  const { Version, CreateIndex } = await client.get('/v1/job/{id}', { id: NOTIFICATIONS });
+  const { NodeID, NodeName } = await awaitAllocation({ client, report: eventPrinter(io) }, NOTIFICATIONS, (all) =>
+    all.find(
+      (each) => each.JobVersion === Version && each.CreateIndex >= CreateIndex && each.ClientStatus === 'running',
+    ),
+  );
+  io.writeOut(`Notifications are on. The watcher runs on the node ${oneLine(NodeName)}.\n`);
+  // The scheduler has the last word.
+  if (!placement.chosen.includes(NodeID)) await tryDelivery(trial, { ID: NodeID, Name: NodeName });
+}

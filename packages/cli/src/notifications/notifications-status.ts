@@ -1,0 +1,76 @@
+import type { ApiClient } from '@steppe/api';
+import { oneLine } from '@steppe/values/internal';
+import { heldFindings } from '../doctor/watch/watch-state.js';
+import { displayId, orNone } from '../format/cells.js';
+import { formatKeyValues, formatTable } from '../format/columns.js';
+import { formatTime } from '../format/time.js';
+import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { hostOf } from './delivery.js';
+import { findingJson } from './formats.js';
+import { criticalFirst } from './notice-text.js';
+import { createNotificationsClient, NOT_ENABLED, readOwnWatcher } from './stored-watcher.js';
+import { FAILURE_PATHS, NOTIFICATIONS, readVariable } from './variables.js';
+import { WATCHER_TASK } from './watcher-job.js';
+
+type Failure = Readonly<Record<string, string | undefined>> | null;
+
+export const notificationsStatus = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
+  takes: '',
+  help: 'Shows the settings of the notifications, whether their watcher runs, the findings that it has reported and that still hold, and the last failure of a delivery. Of each address, it shows only the host.',
+  run: async ({ flags, io }) => {
+    const client = createNotificationsClient({ flags, io });
+    const { settings, allocations, told } = await readOwnWatcher(client);
+    if (settings === undefined) {
+      io.writeOut(formatted(flags, { Enabled: false }) ?? `${NOT_ENABLED}\n`);
+      return 0;
+    }
+    const [watcher, standby] = allocations.filter(
+      (each) => each.ClientStatus === 'running' && each.TaskStates?.[WATCHER_TASK]?.State === 'running',
+    );
+    const findings = criticalFirst(heldFindings(told));
+    const status = {
+      Enabled: true,
+      WebhookHost: hostOf(settings.webhook),
+      Format: settings.format,
+      PingHost: hostOf(settings.ping),
+      Skip: settings.skip,
+      OnlyNodeID: settings.node,
+      Running: watcher !== undefined,
+      Node: watcher?.NodeName ?? '',
+      StandbyNode: standby?.NodeName ?? '',
+      Findings: findings.map(findingJson),
+      MessageFailure: await readFailure(client, FAILURE_PATHS.send),
+      PingFailure: await readFailure(client, FAILURE_PATHS.ping),
+    };
+    const stopped = `does not run; see \`steppe job status -namespace=${NOTIFICATIONS} ${NOTIFICATIONS}\``;
+    const summary = formatKeyValues([
+      ['Webhook', status.WebhookHost],
+      ['Format', status.Format],
+      ['Ping', orNone(status.PingHost)],
+      ['Skipped Checks', orNone(settings.skip.join(', '))],
+      ['Only Node', orNone(displayId(settings.node, false))],
+      [
+        'Watcher',
+        watcher ? `runs on ${status.Node}${standby ? `, with a standby on ${status.StandbyNode}` : ''}` : stopped,
+      ],
+      ['Last Failed Message', failureText(status.MessageFailure)],
+      ['Last Failed Ping', failureText(status.PingFailure)],
+    ]);
+    const rows = findings.map(({ severity, check, subject }) => [severity, check, subject]);
+    const table = formatTable(['Severity', 'Check', 'Subject'], rows) || 'No reported finding holds';
+    io.writeOut(formatted(flags, status) ?? `${summary}\n\n${table}\n`);
+    return 0;
+  },
+});
+
+const readFailure = async (client: ApiClient, path: string): Promise<Failure> =>
+  (await readVariable(client, path))?.Items ?? null;
+
+function failureText(failure: Failure): string {
+  if (failure === null) return orNone('');
+  const { FailedAt, Error: cause = '', RecoveredAt } = failure;
+  const since = RecoveredAt === undefined ? 'no success since' : `worked again at ${formatTime(RecoveredAt)}`;
+  return `${formatTime(FailedAt)}, ${oneLine(cause)} (${since})`;
+}
