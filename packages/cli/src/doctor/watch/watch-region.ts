@@ -22,6 +22,8 @@ export interface WatchStore {
 
 export interface WatchOptions {
   readonly connection: ConnectionOptions;
+  /** Chooses the agent anew, after a look that has not seen the region. */
+  readonly reconnect?: () => Promise<ConnectionOptions>;
   readonly store: WatchStore;
   /** Tries once, and must end in a few seconds. If it rejects, a later notice has what still holds. */
   readonly send: (notice: Notice, signal: AbortSignal) => Promise<void>;
@@ -63,6 +65,7 @@ export class Watcher {
   #stored: string | undefined;
   /** The findings of the first look of all, which are told together. */
   #standing: ReadonlySet<string> | undefined;
+  #connection: ConnectionOptions;
   #region: string;
   #pingedMs = -Infinity;
 
@@ -71,6 +74,7 @@ export class Watcher {
     const ofMachine = CHECKS.map(({ id }) => id).filter((id) => id.startsWith('machine.'));
     this.#options = options;
     this.#skipped = new Set([...skip, ...(inspectMachine === undefined ? ofMachine : [])]);
+    this.#connection = connection;
     this.#region = connection.region;
   }
 
@@ -101,7 +105,8 @@ export class Watcher {
   async #see(nowMs: number): Promise<Sighting & { readonly isBlind: boolean }> {
     if (!this.#isLoaded) await this.#load();
     const sighting = sight(await this.#look(nowMs), this.#skipped);
-    if (!sighting.isBlind) this.#standing ??= new Set(sighting.findings.map(({ id }) => id));
+    if (sighting.isBlind) this.#connection = (await this.#options.reconnect?.()) ?? this.#connection;
+    else this.#standing ??= new Set(sighting.findings.map(({ id }) => id));
     const findings = sighting.findings.map((each) =>
       this.#standing?.has(each.id) ? { ...each, holdMs: HOLD_MS } : each,
     );
@@ -128,13 +133,13 @@ export class Watcher {
   }
 
   async #look(nowMs: number): Promise<Look> {
-    const { connection, inspectMachine, clock } = this.#options;
+    const { inspectMachine, clock } = this.#options;
     const deadline = new Deadline(LOOK_MS);
     let reader: WatchReader | undefined;
     const [machine, region] = await Promise.all([
       inspectMachine?.(deadline) ?? NO_MACHINE,
       collectRegionFacts(
-        connection,
+        this.#connection,
         {
           allNodes: true,
           readerFor: (client) => (reader = new WatchReader(client, deadline, { memory: this.#memory, nowMs })),
