@@ -2,6 +2,7 @@ import { ACL_GROUP } from './acl/commands.js';
 import { AGENT_GROUP } from './agent/commands.js';
 import { ALLOC_GROUP } from './alloc/commands.js';
 import { AUDIT_GROUP } from './audit/commands.js';
+import { BACKUPS_GROUP } from './backups/commands.js';
 import { DEPLOY_GROUP } from './deploy/commands.js';
 import { DEPLOYMENT_GROUP } from './deployment/commands.js';
 import { DOCTOR_GROUP } from './doctor/commands.js';
@@ -46,6 +47,7 @@ const GROUPS: readonly CommandGroup[] = [
   ACL_GROUP,
   AGENT_GROUP,
   AUDIT_GROUP,
+  BACKUPS_GROUP,
   DEPLOY_GROUP,
   DOCTOR_GROUP,
   EXTENSION_GROUP,

@@ -4,6 +4,7 @@
  */
 export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
 export { checkPlan } from '../apply/apply-plan.js';
+export { awaitPlacement } from '../apply/await-rollout.js';
 export { awaitAllocation, hasEnded } from '../apply/batch-allocation.js';
 export { deleteAppVolume, destroyApp, planDestruction } from '../apply/destroy-app.js';
 export { exportApp } from '../apply/export-release.js';
@@ -63,5 +64,13 @@ export { listApps } from '../status/app-list.js';
 export { selectLogs } from '../status/app-logs.js';
 export { readAppReport } from '../status/app-report.js';
 export type { ShownStatus } from '../status/app-report.js';
+export {
+  backupRecordId,
+  backupRecordOf,
+  judgeBackup,
+  readBackupRecord,
+  updateBackupRecord,
+} from '../status/backup-record.js';
+export type { BackupProblem, BackupRecord } from '../status/backup-record.js';
 export { backUpVolumes, saveVolume } from '../volumes/save-volumes.js';
 export { restoreVolume } from '../volumes/volume-archive.js';

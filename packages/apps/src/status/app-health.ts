@@ -1,9 +1,10 @@
 import type { App, JobHealth } from '@steppe/api';
 import { cronId, stepId } from '@steppe/domain/apps/internal';
 import { TIME_LIMIT } from '@steppe/domain/internal';
+import { judgeBackup, type BackupRecord } from './backup-record.js';
 
 export interface AppProblem {
-  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron' | 'domain';
+  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron' | 'domain' | 'backup';
   readonly Message: string;
 }
 
@@ -21,6 +22,13 @@ const reasonOf = ({ Reason }: JobHealth, setting: string): string =>
 
 const needsAttention = (health: JobHealth | undefined): health is JobHealth =>
   ['degraded', 'failing', 'blocked'].includes(health?.Status ?? '');
+
+export function backupProblems(record: BackupRecord | undefined): readonly AppProblem[] {
+  const problem = record && judgeBackup(record, Date.now());
+  if (problem === undefined) return [];
+  const remedy = problem.isShared ? '. `steppe backups status` shows more, with a management token' : '';
+  return [{ Kind: 'backup', Message: `${problem.cause}${remedy}` }];
+}
 
 /** @param jobs - the health of the jobs in its namespace, as far as it is known @param others - problems that only the caller sees */
 export function judgeApp(

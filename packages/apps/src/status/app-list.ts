@@ -3,7 +3,8 @@ import { unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { listAppsOfJobs } from '../earlier/apps-of-jobs.js';
 import { readIngress } from '../ingress/ingress-status.js';
-import { judgeApp, type AppHealth } from './app-health.js';
+import { backupProblems, judgeApp, type AppHealth } from './app-health.js';
+import { backupRecordId, backupRecordOf } from './backup-record.js';
 import { judgeDomains, withDomains } from './domain-health.js';
 
 /** As `app list -json` prints it. */
@@ -35,9 +36,17 @@ async function listWithoutDomains(
   const byNamespace = new Map<string, Map<string, JobHealth>>();
   for (const job of (await unlessDenied(client.get('/v1/jobs/health', { filter: 'ParentID == ""' }))) ?? [])
     byNamespace.set(job.Namespace, (byNamespace.get(job.Namespace) ?? new Map<string, JobHealth>()).set(job.ID, job));
-  return records.map((record) =>
-    summaryOf({ ...record, ...judgeApp(record, byNamespace.get(record.Namespace) ?? new Map()) }),
-  );
+  const query = { meta: true, filter: `ID matches "${backupRecordId('')}$"` };
+  const parts = records.some(({ Volumes }) => Volumes.length > 0)
+    ? await unlessDenied(client.get('/v1/jobs', query))
+    : [];
+  return records.map((record) => {
+    const part = parts?.find(
+      ({ Namespace, ID }) => Namespace === record.Namespace && ID === backupRecordId(record.Name),
+    );
+    const jobs = byNamespace.get(record.Namespace) ?? new Map<string, JobHealth>();
+    return summaryOf({ ...record, ...judgeApp(record, jobs, backupProblems(backupRecordOf(part))) });
+  });
 }
 
 const summaryOf = ({ Name, Namespace, Health, Problems, Stopped, Serving, Domains }: AppSummary): AppSummary => ({

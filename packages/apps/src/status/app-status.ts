@@ -12,7 +12,8 @@ import { serversOf } from '../servers/servers-of.js';
 import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';
-import { judgeApp, type AppHealth, type AppProblem } from './app-health.js';
+import { backupProblems, judgeApp, type AppHealth, type AppProblem } from './app-health.js';
+import { readBackupRecord } from './backup-record.js';
 
 type Allocs = readonly AllocationListStub[];
 type Run = Readonly<{ AllocID: string; Status: string; Time: number }>;
@@ -30,16 +31,19 @@ export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | '
   }>[];
   readonly CronTasks: readonly (App['CronTasks'][number] & Readonly<{ Schedule: string; LastRun: Run | null }>)[];
   readonly Volumes: readonly Readonly<{ Name: string; Source: string; Path: string; NodeID: string; State: string }>[];
+  /** When the last good backup of its volumes began, in Unix nanoseconds; `null` if there is none yet. Missing unless `steppe backups` has seen it. */
+  readonly LastBackup?: number | null;
 }
 
 /** @throws APP_NOT_FOUND */
 export async function readAppStatus(client: ApiClient, app: AppState): Promise<AppStatus> {
   const { name, spec } = app;
   if (spec === undefined && app.record.ModifyIndex === 0) throw noSuchApp(app);
-  const [allocs, Addresses, jobs] = await Promise.all([
+  const [allocs, Addresses, jobs, backup] = await Promise.all([
     listAppAllocations(client, name),
     spec === undefined ? [] : listAddresses(client, name),
     readHealth(client, app),
+    spec?.runtime.volumes.length ? readBackupRecord(client, name) : undefined,
   ]);
   const record = await serversOf(app).completeRecord(client, app, jobs);
   const { Name, Namespace, Stopped, Serving, Domains } = record;
@@ -55,7 +59,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
   return {
     Name,
     Namespace,
-    ...judgeApp(record, jobs, [...lost, ...drainsOf(instances)]),
+    ...judgeApp(record, jobs, [...lost, ...drainsOf(instances), ...backupProblems(backup)]),
     Stopped,
     Serving: Stopped ? null : Serving,
     NewestRelease: newestOf(record),
@@ -77,6 +81,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
       const State = problem?.kind ?? volume?.State ?? 'unknown';
       return { Name: keyOf(source), Source: source, Path: destination, NodeID: volume?.NodeID ?? '', State };
     }),
+    ...(backup && { LastBackup: backup.goodMs === undefined ? null : backup.goodMs * 1e6 }),
   };
 }
 

@@ -3,7 +3,7 @@ import { readAppReport, type ShownStatus } from '@steppe/apps/internal';
 import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatTime } from '../format/time.js';
+import { formatAge, formatTime } from '../format/time.js';
 import { buildJobFailureSections } from '../job/job-failures.js';
 import { defineCommand } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -70,6 +70,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     ['Instances', closed.length === 0 ? '' : `${closed.join(', ')} (only from the region's machines)`],
     ['Private Address', status.PrivateAddress],
     ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
+    ['Last Backup', status.LastBackup === null ? 'none' : formatAge(status.LastBackup, Date.now())],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }

@@ -1,20 +1,16 @@
-import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { sendSteppeOnly } from '@steppe/api/internal';
+import type { ApiClient } from '@steppe/api';
 import { encodeTimestamp } from '@steppe/domain';
-import type { Upload } from '@steppe/region/internal';
-import { renameDurably, replaceFile } from '@steppe/runtime/internal';
-import { INIT_FLAGS, type BackedUpUpload, type Backup } from '@steppe/setup/internal';
+import { replaceFile } from '@steppe/runtime/internal';
+import { INIT_FLAGS, type Backup } from '@steppe/setup/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
-import { rm } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { formatTime } from '../format/time.js';
 import { fileArgument } from '../operator/snapshot-file.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand } from '../shared/command.js';
 import { requireNewFile } from '../shared/new-file.js';
-import { encryptBackup, withBackupFile } from './backup-file.js';
 import { readPassphrase } from './passphrase.js';
-import { readBackup, verifyState, verifyUploads, type BackupSummary } from './verify-backup.js';
+import { readBackup, type BackupSummary } from './verify-backup.js';
+import { writeBackup } from './write-backup.js';
 
 export const backup = defineCommand({
   flags: {
@@ -70,49 +66,6 @@ export async function openBackup(
 ): Promise<BackupSummary & Backup> {
   const passphrase = await readPassphrase(passphraseFile, io, 'decrypt');
   return withErrorPrefix(`${file} cannot be restored: `, () => readBackup(file, passphrase));
-}
-
-/** The file gets its name only when it has been read back. */
-async function writeBackup(
-  file: string,
-  passphrase: string,
-  { connect, region }: { readonly connect: () => ApiClient; readonly region: string },
-): Promise<BackupSummary> {
-  const client = connect();
-  const keys = await sendSteppeOnly('backups', () => client.post('/v1/operator/backup/keys'));
-  if (region !== '' && region !== keys.Region)
-    throw new Error(`this server has the keys of the region ${keys.Region}; pass a server of ${region} as -address`);
-  const snapshot = await buffer((await client.download('/v1/operator/snapshot')).body);
-  const state = await verifyState({ keys, snapshot });
-  const uploads = state.uploads.length === 0 ? undefined : downloadUploads(state.uploads, connect());
-  const unverified = `${file}.unverified`;
-  try {
-    await replaceFile(unverified, encryptBackup({ keys, snapshot, uploads }, passphrase));
-    const made = await withBackupFile(unverified, passphrase, (written) => {
-      if (!written.snapshot.equals(snapshot)) throw new Error('the file differs from what was written');
-      return verifyUploads(written, state);
-    });
-    await renameDurably(unverified, file);
-    return made;
-  } finally {
-    await rm(unverified, { force: true });
-  }
-}
-
-/** Leaves out those that the region has lost, which must not keep the rest from being backed up. */
-async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): AsyncGenerator<BackedUpUpload> {
-  // Most uploads are compressed already.
-  const options = { headers: { 'Accept-Encoding': 'identity' } };
-  for (const { namespace, digest, size } of uploads) {
-    try {
-      const { body } = await client.download('/v1/upload/{digest}', { digest, namespace }, options);
-      yield { namespace, digest, size, content: body };
-    } catch (error) {
-      const isLost =
-        error instanceof UnexpectedResponse && ['UPLOAD_NOT_FOUND', 'UPLOAD_UNAVAILABLE'].includes(error.code);
-      if (!isLost) throw error;
-    }
-  }
 }
 
 async function restoreUploads(backup: Backup, client: ApiClient, io: CliIo): Promise<void> {

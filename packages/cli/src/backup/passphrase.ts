@@ -5,7 +5,7 @@ import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { Questions } from '../shared/questions.js';
 
-const VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
+export const PASSPHRASE_VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
 /** A stolen file can be brute-forced offline. */
 const MIN_LENGTH = 12;
 
@@ -13,7 +13,8 @@ type Io = Pick<CliIo, 'environment' | 'terminal' | 'input' | 'writeError'>;
 
 /** Reads the passphrase from the file, the environment or the terminal. */
 export async function readPassphrase(file: string | undefined, io: Io, use: 'encrypt' | 'decrypt'): Promise<string> {
-  const passphrase = file === undefined ? io.environment[VARIABLE] || (await ask(io, use)) : await readFrom(file);
+  const passphrase =
+    file === undefined ? io.environment[PASSPHRASE_VARIABLE] || (await ask(io, use)) : await readFrom(file);
   if (use === 'encrypt' && passphrase.length < MIN_LENGTH)
     throw new Error(`The passphrase must have at least ${MIN_LENGTH} characters`);
   // Binary data would lose most of its entropy as text, and could not be typed for a restore.
@@ -31,7 +32,7 @@ async function readFrom(file: string): Promise<string> {
 
 async function ask({ terminal, input, writeError }: Io, use: 'encrypt' | 'decrypt'): Promise<string> {
   if (terminal === undefined)
-    throw new UsageError(`A backup needs a passphrase: pass -passphrase-file, or set ${VARIABLE}`);
+    throw new UsageError(`A backup needs a passphrase: pass -passphrase-file, or set ${PASSPHRASE_VARIABLE}`);
   const questions = new Questions({ terminal, input, writeError });
   const prompt = async (question: string): Promise<string> => {
     const line = await questions.askSecret(question);

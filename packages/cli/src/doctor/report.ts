@@ -1,4 +1,5 @@
 import { CHECKS } from './checks/all-checks.js';
+import { backupNotes } from './checks/backup-check.js';
 import type { Facts, Finding, Gap, Outcome, Severity } from './checks/check.js';
 import { NODE_SAMPLE } from './facts/region-facts.js';
 import { NO_TOKEN } from './facts/region-reader.js';
@@ -73,7 +74,7 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
     gaps,
     passed: results.filter(({ outcomes }) => outcomes.length === 0).map(({ id }) => id),
     skipped: [...skipped],
-    notes: [...notesOf(facts, skipped), ...(gaps.length < allGaps.length ? [ONLY_LOCAL] : [])],
+    notes: [...backupNotes(facts), ...notesOf(facts, skipped), ...(gaps.length < allGaps.length ? [ONLY_LOCAL] : [])],
   };
 }
 

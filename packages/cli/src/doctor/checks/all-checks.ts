@@ -1,5 +1,6 @@
 import { AGENT_CHECKS } from './agent-checks.js';
 import { APP_CHECK } from './app-check.js';
+import { BACKUP_CHECK } from './backup-check.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
@@ -38,6 +39,7 @@ export const CHECKS: readonly Check[] = [
   VOLUME_CHECK,
   ...JOB_CHECKS,
   APP_CHECK,
+  BACKUP_CHECK,
   DOMAIN_CHECK,
   TRAEFIK_CHECK,
 ];

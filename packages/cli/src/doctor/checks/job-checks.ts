@@ -1,4 +1,5 @@
 import { shellWord } from '@steppe/command-line';
+import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import type { UnhealthyJob } from '../facts/region-reader.js';
 import { given, operand, type Check, type Severity } from './check.js';
@@ -22,6 +23,8 @@ const ofStatus = (status: string, severity: Severity, remedy: string): Check => 
     given(region.jobs, (jobs) => [
       ...jobs
         .filter((job) => job.status === status && job.volume === undefined)
+        // `jobs.backups` tells of these.
+        .filter((job) => job.namespace !== BACKUPS_NAMESPACE)
         .map((job) => ({
           severity,
           subject: jobSubject(job),

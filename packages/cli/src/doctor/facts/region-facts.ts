@@ -13,6 +13,7 @@ import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
+import type { BackupRecords } from '../../backups/backup-records.js';
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
@@ -37,6 +38,7 @@ export interface RegionFacts {
   readonly scheduler?: Fact<SchedulerConfiguration> | undefined;
   readonly domains?: DomainFacts | undefined;
   readonly apps?: Fact<readonly AppFacts[]>;
+  readonly backups?: Fact<BackupRecords>;
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];
   /** Connected nodes outside the sample. */
@@ -94,6 +96,7 @@ export async function collectRegionFacts(
   const domains = reader.domains();
   const scheduler = reading.leader.then((leader) => (valueOf(leader)?.address ? reader.scheduler() : undefined));
   const apps = reader.apps();
+  const backups = reader.backups();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
     reading.leader.then((leader) => (valueOf(leader)?.address === '' ? readVoters(reader) : undefined)),
     reading.leader.then((leader) =>
@@ -128,6 +131,7 @@ export async function collectRegionFacts(
     scheduler: await scheduler,
     domains: await domains,
     apps: await apps,
+    backups: await backups,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),
     unaskedNodes: (await connected).length - nodes.length,
   });

@@ -19,6 +19,7 @@ import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { json } from 'node:stream/consumers';
 import * as v from 'valibot';
+import { RECORDS_QUERY, recordsIn, type BackupRecords } from '../../backups/backup-records.js';
 import { jsonField } from '../../shared/json-field.js';
 import {
   readDiagnostics,
@@ -183,6 +184,13 @@ export class RegionReader {
       return { ...key, hasJobFile: !isAppService(marksOf(app)), hasFaultyHelper: isFaulty };
     });
     return { value };
+  }
+
+  async backups(): Promise<Fact<BackupRecords>> {
+    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
+      this.client.page('/v1/jobs', { ...page, ...RECORDS_QUERY }, options),
+    );
+    return 'missing' in jobs ? jobs : { value: recordsIn(jobs.value) };
   }
 
   /** A list of all namespaces silently omits those that the token may not see. */

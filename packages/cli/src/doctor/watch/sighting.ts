@@ -45,8 +45,8 @@ const FAMILIES = [
 const [JOB, NODE, SIGHT] = ['0', '1', '2'];
 /** Their kinds are separate problems. Those of other checks are stages of one. */
 const WITH_SEPARATE_KINDS = new Set(['security.isolation', 'nodes.disks', 'servers.schedulers']);
-/** After a colon, their causes quote plugins, container engines or configuration files. */
-const QUOTING = /^(?:csi\.|nodes\.drivers|machine\.config)/;
+/** After a colon, their causes quote plugins, container engines, restic or configuration files. */
+const QUOTING = /^(?:csi\.|nodes\.drivers|machine\.config|jobs\.backups)/;
 /** Without these, the watcher does not see the region. */
 const ESSENTIAL = new Set(['region.leader', 'nodes.down', 'jobs.failing']);
 

@@ -1,0 +1,64 @@
+// The records of the backups in all namespaces, as one list of jobs shows them.
+import type { ApiClient, JobListStub } from '@steppe/api';
+import {
+  backupRecordId,
+  backupRecordOf,
+  judgeBackup,
+  type BackupProblem,
+  type BackupRecord,
+} from '@steppe/apps/internal';
+import { splitJobId } from '@steppe/domain/apps/internal';
+import { BACKUPS_JOB } from './stored-secrets.js';
+
+/** The record of the region is kept like that of an app of this name. */
+export const REGION_RECORD = 'region';
+/** Longer than an election. */
+const LAUNCH_SLACK_MS = 60_000;
+
+export interface OwnedRecord extends BackupRecord {
+  readonly namespace: string;
+  readonly app: string;
+}
+
+export interface BackupRecords {
+  /** Missing if backups were never on, or the token may not see it. */
+  readonly region: OwnedRecord | undefined;
+  readonly apps: readonly OwnedRecord[];
+  /** The runs that have not ended, oldest first. */
+  readonly runs: readonly JobListStub[];
+}
+
+export function recordsIn(jobs: readonly JobListStub[]): BackupRecords {
+  const all = jobs.flatMap((job): OwnedRecord[] => {
+    const { app } = splitJobId(job.ID);
+    const record = job.ID === backupRecordId(app) ? backupRecordOf(job) : undefined;
+    return record === undefined ? [] : [{ ...record, namespace: job.Namespace, app }];
+  });
+  const { namespace, id } = BACKUPS_JOB;
+  return {
+    region: all.find((each) => each.namespace === namespace),
+    apps: all.filter((each) => each.namespace !== namespace),
+    runs: jobs
+      .filter(({ Namespace, ParentID, Status }) => Namespace === namespace && ParentID === id && Status !== 'dead')
+      .toSorted((a, b) => a.CreateIndex - b.CreateIndex),
+  };
+}
+
+export const RECORDS_QUERY = {
+  namespace: '*',
+  meta: true,
+  filter: `ID matches "${backupRecordId('')}$" or ParentID == "${BACKUPS_JOB.id}"`,
+};
+
+export const listRecords = async (client: ApiClient): Promise<BackupRecords> =>
+  recordsIn(await client.get('/v1/jobs', RECORDS_QUERY));
+
+/** A run makes its result due when it begins. If it is killed, that shows as soon as it no longer runs. */
+export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): BackupProblem | undefined {
+  const isRunning = runs.some(({ Status }) => Status === 'running');
+  return region && judgeBackup(region, nowMs, isRunning ? Infinity : LAUNCH_SLACK_MS);
+}
+
+/** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */
+export const carried = (problem: BackupProblem | undefined): BackupRecord =>
+  problem === undefined ? {} : { failure: problem.cause, isShared: problem.isShared };

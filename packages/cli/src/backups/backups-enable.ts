@@ -1,0 +1,159 @@
+import {
+  ensureNamespace,
+  listProgram,
+  readBackupRecord,
+  requireRoom,
+  runTrial,
+  sendProgram,
+  withSource,
+} from '@steppe/apps/internal';
+import { INIT_FLAGS } from '@steppe/setup/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { isAbsolute } from 'node:path';
+import { eventPrinter } from '../app/event-printer.js';
+import { PASSPHRASE_VARIABLE, readPassphrase } from '../backup/passphrase.js';
+import { formatUpcoming } from '../format/time.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+import { REGION_RECORD } from './backup-records.js';
+import { backupsJob, DEFAULTS, nextRunMs, readSettings, TRIAL_JOB, trialJob } from './backups-job.js';
+import { chooseNode } from './backups-node.js';
+import { runNow } from './backups-run.js';
+import {
+  createToken,
+  deleteTokens,
+  listTokens,
+  openSession,
+  setDue,
+  stopRuns,
+  type BackupsSession,
+} from './backups-session.js';
+import { checkRepository, variablesIn, type Repository } from './repository.js';
+import { BACKUPS_JOB, readStoredSecrets, secretsOf, storeSecrets, type StoredSecrets } from './stored-secrets.js';
+
+const PROGRAM = { packageName: '@steppe/cli', name: 'backup-run', from: import.meta.url };
+/** Deriving the key of the region's file alone takes 256 MiB. */
+const MIN_MEMORY = 448;
+
+const FLAGS = {
+  ...CLIENT_FLAGS,
+  'passphrase-file': INIT_FLAGS['passphrase-file'],
+  at: { kind: 'string', value: 'cron', usage: `when to back up; initially "${DEFAULTS.at}"` },
+  'time-zone': { kind: 'string', usage: `time zone of -at, such as Europe/Berlin; initially ${DEFAULTS.timeZone}` },
+  'keep-daily': { kind: 'int', usage: `days of which the last backup is kept; initially ${DEFAULTS.keepDaily}` },
+  'keep-weekly': { kind: 'int', usage: `weeks of which the last backup is kept; initially ${DEFAULTS.keepWeekly}` },
+  'keep-monthly': { kind: 'int', usage: `months of which the last backup is kept; initially ${DEFAULTS.keepMonthly}` },
+  node: {
+    kind: 'string',
+    value: 'node id or prefix',
+    usage: 'node that makes the backups, and gets a management token; initially one on the machine of a server',
+  },
+  memory: { kind: 'int', usage: `memory of a run in MiB; initially ${DEFAULTS.memory}` },
+} as const satisfies FlagTable;
+
+type Flags = FlagValues<typeof FLAGS>;
+
+export const backupsEnable = defineCommand({
+  flags: FLAGS,
+  takes: '[<repository>]',
+  help: 'Backs up the region and the volumes of all apps on a schedule, to a restic repository such as s3:https://HOST/BUCKET, with the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. It tries the repository from a node, creates it if necessary, and makes the first backup. Needs a management token. Settings carry over to later runs.',
+  run: async ({ flags, args: [url, extra], io }) => {
+    if (extra !== undefined) throw new UsageError('This command takes at most one argument: <repository>');
+    const session = await openSession(flags, io);
+    const { client } = session;
+    const [earlier, stored] = [await readSettings(client), await readStoredSecrets(client)];
+    const wanted = settingsFor(flags, earlier ?? DEFAULTS);
+    const repository = await repositoryFor(url, flags, io, stored?.repository);
+    const node = await chooseNode(client, flags.node, earlier?.nodeId);
+    const settings = { ...wanted, nodeId: node.ID };
+    const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
+
+    await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`');
+    const program = await sendProgram(client, listProgram(PROGRAM));
+    await requireRoom(client, trialJob(settings, program));
+    const isValid = stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
+    const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
+    const secrets = { repository, ca, token: isValid ? stored.token : await createToken(client) };
+    try {
+      io.writeOut(`Trying ${repository.url} from ${nodeName}\n`);
+      await tryOnNode(session, withSource(trialJob(settings, program)), secrets);
+      await storeSecrets(client, BACKUPS_JOB.id, secrets);
+    } finally {
+      await deleteTokens(session, (await readStoredSecrets(client))?.token.accessor);
+    }
+
+    await client.put('/v1/jobs', {}, withSource(backupsJob(settings, program)));
+    // A run that waits for a lost node would hold up all later ones.
+    if (earlier?.nodeId !== node.ID) await stopRuns(session);
+    const record = await readBackupRecord(client, REGION_RECORD);
+    const dueMs = nextRunMs(settings) ?? 0;
+    await setDue(session, dueMs);
+    io.writeOut(`Backups are on. The next is at ${formatUpcoming(new Date(dueMs).toJSON())}.\n`);
+    if (earlier !== undefined && record?.goodMs !== undefined && stored?.repository.url === repository.url) {
+      io.writeOut('`steppe backups run` makes one now.\n');
+      return 0;
+    }
+    io.writeOut('Keep the passphrase and the credentials outside the cluster. Nobody can restore without them.\n\n');
+    return runNow(session);
+  },
+});
+
+function settingsFor(flags: Flags, earlier: typeof DEFAULTS): typeof DEFAULTS {
+  const settings = {
+    at: flags.at ?? earlier.at,
+    timeZone: flags['time-zone'] ?? earlier.timeZone,
+    keepDaily: flags['keep-daily'] ?? earlier.keepDaily,
+    keepWeekly: flags['keep-weekly'] ?? earlier.keepWeekly,
+    keepMonthly: flags['keep-monthly'] ?? earlier.keepMonthly,
+    memory: flags.memory ?? earlier.memory,
+  };
+  const { at, keepDaily, keepWeekly, keepMonthly, memory } = settings;
+  if (nextRunMs({ at, timeZone: 'UTC' }) === undefined)
+    throw new UsageError(`-at must be a cron expression that matches a future time, such as "${DEFAULTS.at}"`);
+  if (nextRunMs(settings) === undefined) throw new UsageError('-time-zone must be a name such as Europe/Berlin');
+  if (Math.min(keepDaily, keepWeekly, keepMonthly) < 0)
+    throw new UsageError('-keep-daily, -keep-weekly and -keep-monthly cannot be negative');
+  if (memory < MIN_MEMORY) throw new UsageError(`-memory must be at least ${MIN_MEMORY}`);
+  return settings;
+}
+
+/** Without an address, the environment is ignored, because it may have the credentials of something else. */
+async function repositoryFor(
+  given: string | undefined,
+  { 'passphrase-file': file }: Flags,
+  io: CliIo,
+  stored: Repository | undefined,
+): Promise<Repository> {
+  const url = given ?? stored?.url;
+  if (url === undefined) throw new UsageError('Name the repository, such as s3:https://HOST/BUCKET');
+  if (isAbsolute(url))
+    throw new Error('A directory would be in the sandbox of the job, and vanish with it. Use s3:https://HOST/BUCKET.');
+  const same = url === stored?.url ? stored : undefined;
+  const environment = given === undefined ? {} : io.environment;
+  const found = variablesIn(environment);
+  const credentials = Object.keys(found).length > 0 ? found : (same?.credentials ?? {});
+  checkRepository({ url, credentials });
+  const isKept = same !== undefined && file === undefined && !environment[PASSPHRASE_VARIABLE];
+  return { url, credentials, passphrase: isKept ? same.passphrase : await readPassphrase(file, io, 'encrypt') };
+}
+
+/** The trial has a variable of its own, so that a refusal leaves the working settings alone. */
+async function tryOnNode(
+  { client, io }: BackupsSession,
+  job: ReturnType<typeof withSource>,
+  secrets: StoredSecrets,
+): Promise<void> {
+  try {
+    await storeSecrets(client, TRIAL_JOB, secrets);
+    const trial = await untilInterrupted(io, (signal) =>
+      runTrial({ client, report: eventPrinter(io), signal }, job, () => undefined),
+    );
+    if (trial === undefined) throw new Error('Nothing was changed, because the trial has not run.');
+    if (trial.failure !== undefined)
+      throw new Error(`Nothing was changed. ${oneLine(trial.output.trim() || trial.failure)}`);
+  } finally {
+    await client.delete('/v1/var/{path}', secretsOf(TRIAL_JOB));
+  }
+}

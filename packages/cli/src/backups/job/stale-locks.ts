@@ -1,0 +1,60 @@
+// restic judges the locks of its own host by their process IDs, which mean nothing in or beside a sandbox.
+import { decodeJson } from '@steppe/domain/decoding/internal';
+import { SystemClock } from '@steppe/runtime';
+import { retry } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
+import { hostname } from 'node:os';
+import * as v from 'valibot';
+import type { Restic } from '../restic.js';
+
+/** As restic has it. A process renews its lock every five minutes. */
+const STALE_MS = 30 * 60_000;
+/** Until any lock is either stale, or has been renewed. */
+const PATIENCE = { clock: new SystemClock(), backoff: { baseMs: 2_000, maxMs: 60_000 }, maxAttempts: 45 };
+const LOCK = v.object({ time: v.string(), exclusive: v.boolean(), hostname: v.string(), uid: v.optional(v.number()) });
+
+type Lock = v.InferOutput<typeof LOCK>;
+
+export interface LockContext {
+  /** The time between the start of a run that has not ended well and the start of this one. */
+  readonly interrupted: { readonly fromMs: number; readonly untilMs: number };
+  readonly signal: AbortSignal;
+  readonly say: (text: string) => void;
+}
+
+export async function listLocks(restic: Pick<Restic, 'run'>): Promise<readonly Lock[]> {
+  const locks: Lock[] = [];
+  for (const id of (await restic.run(['--no-lock', 'list', 'locks'])).split('\n').filter(Boolean))
+    locks.push(decodeJson(LOCK, await restic.run(['--no-lock', 'cat', 'lock', id]), { subject: 'a lock of restic' }));
+  return locks;
+}
+
+/** Waits until nothing keeps this run from taking such a lock. Removes locks only if all of them are abandoned. */
+export function awaitLocks(
+  restic: Pick<Restic, 'run'>,
+  wanted: 'shared' | 'exclusive',
+  { interrupted, signal, say }: LockContext,
+): Promise<void> {
+  const isStale = ({ time }: Lock): boolean => Date.now() - Date.parse(time) > STALE_MS;
+  const isOwn = (lock: Lock): boolean =>
+    lock.hostname === hostname() &&
+    (lock.uid ?? 0) === process.getuid?.() &&
+    Date.parse(lock.time) >= interrupted.fromMs &&
+    Date.parse(lock.time) < interrupted.untilMs;
+  let holder: string | undefined;
+  let errors = 0;
+  // A lock can vanish while it is read, but a repository that keeps failing is not waited for.
+  return retry({ ...PATIENCE, signal, isRetryable: () => errors < 3 }, async () => {
+    errors += 1;
+    const locks = await listLocks(restic);
+    errors = 0;
+    if (!locks.some(({ exclusive }) => exclusive || wanted === 'exclusive')) return;
+    const live = locks.find((lock) => !isStale(lock) && !isOwn(lock));
+    if (live === undefined)
+      return void (await restic.run(['unlock', ...(locks.every(isStale) ? [] : ['--remove-all'])]));
+    const message = `restic on ${oneLine(live.hostname)} has locked the repository`;
+    if (holder !== live.hostname) say(`Waiting, because ${message}.`);
+    holder = live.hostname;
+    throw new Error(message);
+  });
+}
