@@ -341,6 +341,8 @@ export const ROUTE_ROWS: readonly Row[] = [
     shows: 'Unknown allocation "none"',
   })),
   { path: '/v1/steppe/client/log-changes/none', status: 404, type: TEXT, shows: 'Unknown allocation "none"' },
+  { path: '/v1/steppe/client/ingress/none/requests/shop', status: 404, type: TEXT, shows: 'Unknown allocation' },
+  { path: '/v1/steppe/client/ingress/none/traffic/shop', status: 404, type: TEXT, shows: 'Unknown allocation' },
   { path: '/v1/steppe/node/none/allocation-counts', type: JSON_TYPE, shows: [] },
   { path: '/v1/node/none/allocations', type: JSON_TYPE, shows: [] },
   { method: 'PUT', path: '/v1/node/none/evaluate', status: 404, type: TEXT, shows: 'node not found' },

@@ -20,6 +20,7 @@ import { Domains } from './app/domains.js';
 import { AppLogs } from './app/logs.js';
 import { Processes } from './app/processes.js';
 import { Releases } from './app/releases.js';
+import { useTraffic } from './app/use-traffic.js';
 import { keyOf } from './job/job-key.js';
 import { Reason } from './job/job-state.js';
 import { NOT_LAUNCHED } from './overview/job-problems.js';
@@ -65,7 +66,8 @@ function Loaded({ app, live, healths }: LoadedProps) {
   const tab = useTab(TABS);
   const isStale = useOutage() !== undefined || (live.problem ?? healths.problem) !== undefined;
   const find = healthFinder(healths.value);
-  const ingress = useLive(app.Domains.length > 0 ? '/v1/steppe/ingress' : undefined, { namespace: Namespace });
+  const ingress = useLive('/v1/steppe/ingress', { namespace: Namespace });
+  const traffic = useTraffic(app, ingress.value);
   const { status, reason, causes } = appHealth(app, find, ingress.value);
   const isDeployed = app.Releases.length > 0;
   const note =
@@ -78,6 +80,7 @@ function Loaded({ app, live, healths }: LoadedProps) {
       facts={[
         ['Domains', <Domains key="domains" of={app.Domains} />],
         ['Serving', Serving === null || Stopped ? undefined : `v${Serving}`],
+        ['Requests', traffic],
         ['Namespace', Namespace],
         [
           'Job',

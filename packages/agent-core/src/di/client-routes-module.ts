@@ -11,6 +11,7 @@ import { ClientUsageRoutes } from '../routes/client/client-usage-routes.js';
 import { CommandRoutes } from '../routes/client/command-routes.js';
 import { TaskProfileRoutes } from '../routes/client/task-profile-routes.js';
 import { PortRoutes } from '../routes/client/port-routes.js';
+import { RequestLogRoutes } from '../routes/client/request-log-routes.js';
 import { ServersRoutes } from '../routes/servers-routes.js';
 import { HttpRouteContribution } from './tokens.js';
 
@@ -40,6 +41,11 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
     { config: AgentConfig, client: optional(ClientRuntime), clock: Clock },
     ({ config, client, clock }) =>
       new TaskProfileRoutes({ client: ofRole(client), clock, maxSeconds: config.profiling.maxDurationMs / 1_000 }),
+  );
+  provide(
+    bind(HttpRouteContribution),
+    { client: optional(ClientRuntime), clock: Clock },
+    ({ client, clock }) => new RequestLogRoutes(ofRole(client), clock),
   );
   provide(
     bind(CommandRoutes),

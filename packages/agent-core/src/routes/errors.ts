@@ -45,6 +45,12 @@ export const AGENT_ERRORS = {
     status: 429,
     text: (holder: string, limit: number) => `the ${holder} has reached its limit of ${limit} forwarded connections`,
   },
+  REQUEST_LOG_LIMIT_INVALID: {
+    status: 400,
+    text: (value: string) => `limit must be a number of lines, got ${JSON.stringify(value)}`,
+  },
+  REQUEST_LOG_APP_UNKNOWN: { status: 404, text: (reason: string) => reason },
+  REQUEST_LOG_UNAVAILABLE: { status: 503, text: (reason: string) => reason },
   HOST_TARGETS_CONFLICT: { status: 400, text: 'Can only forward to either client node or server' },
   IDENTITY_NODE_MISSING: { status: 400, text: 'no local Node and node_id not provided' },
   IDENTITY_MISSING: { status: 404, text: 'the node has no identity: it is not registered, or its servers are too old' },

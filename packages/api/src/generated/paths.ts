@@ -702,6 +702,36 @@ export interface AppRelease {
   Version: number;
 }
 
+export interface AppRequests {
+  Cursor: string;
+  Lines: readonly {
+    DurationMs: number;
+    Host: string;
+    Method: string;
+    Path: string;
+    Status: number;
+    /** When the response ended, in Unix milliseconds. */
+    TimeMs: number;
+  }[];
+  /** When the ingress may last have missed requests, or 0. */
+  MissedMs: number;
+  /** The requests between `after` and the first line. */
+  Skipped: number;
+  /** When the log began. */
+  StartedMs: number;
+}
+
+export interface AppTraffic {
+  /** The requests with a status from 500. */ Failures: number;
+  /** Otherwise the ingress may have missed requests. */
+  IsComplete: boolean;
+  MedianMs: number | null;
+  P95Ms: number | null;
+  Requests: number;
+  /** The period that the figures cover. */
+  Seconds: number;
+}
+
 export interface AppVolume {
   ID: string;
   Name: string;
@@ -1989,6 +2019,11 @@ export interface IngressStatus {
   HasController: boolean;
   /** Those of the requested namespaces that it serves. */
   Namespaces: readonly string[];
+  RequestLog?: {
+    /** The allocation that has the log; empty unless it is on and healthy. */ AllocID: string;
+    /** Whether it logs the requests of those namespaces. */
+    Enabled: boolean;
+  };
   /** One for each of those namespaces. */
   Shares?: readonly {
     /** Up to 100 services, with how many of their domains and instances the ingress leaves out. */
@@ -7421,6 +7456,42 @@ export interface Paths {
       reply: readonly App[];
     };
   };
+  '/v1/steppe/client/ingress/{id}/requests/{app}': {
+    /** Read the last requests of an app from an allocation of the ingress. */
+    get: {
+      parameters: {
+        id: string;
+        app: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** The `Cursor` of an earlier reply. */
+        after?: string;
+        /** The number of lines, from the end. Default: all. */
+        limit?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: AppRequests;
+    };
+  };
+  '/v1/steppe/client/ingress/{id}/traffic/{app}': {
+    /** Read the recent requests, failures and latency of an app from an allocation of the ingress. */
+    get: {
+      parameters: {
+        id: string;
+        app: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: AppTraffic;
+    };
+  };
   '/v1/steppe/client/log-changes/{id}': {
     /** Follow which logs change among the allocations with the same job and node as this one. */
     get: {
@@ -7468,7 +7539,9 @@ export interface Paths {
       };
       reply: {
         Apps: readonly {
-          /** Those that it owns. */ Domains: readonly string[];
+          CreateIndex?: number;
+          /** Those that it owns. */
+          Domains: readonly string[];
           Instances: readonly {
             Address: string;
             Canary: boolean;

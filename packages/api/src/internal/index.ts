@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 // The console imports only this package.
-export { cronId, isAppPart, isAppService, marksOf, splitJobId, STEP_PART, stepId } from '#app-marks';
+export { cronId, describeTraffic, isAppPart, isAppService, marksOf, splitJobId, STEP_PART, stepId } from '#app-marks';
 export { readDrainWarnings } from './drain-warnings.js';
 export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';

@@ -22,7 +22,7 @@ import {
   type Place,
   type StoredIngress,
 } from './stored-ingress.js';
-import { versionIn } from './traefik-release.js';
+import { isOlder, versionIn } from './traefik-release.js';
 import { tryProgram, updateTraefik } from './traefik-update.js';
 
 /** The ingress as it is, and the node on which it will run. */
@@ -50,6 +50,7 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   await awaitStopped(session, node.ID);
   const situation = { ...survey, running: stored.job && (await findRunning(client)) };
   const settings = await chooseTraefik(session, situation, { ...wanted, controller }, request);
+  if (settings.requestLog === true) await requireRequestLog(client, settings);
   if (controller !== undefined) await keepAccount(session, situation);
   if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
     const message =
@@ -109,6 +110,14 @@ async function chooseTraefik(
   if (running?.NodeID !== node.ID || settings.source === earlier?.source || session.isDetached) return settings;
   const output = await tryProgram(session, settings, { nodeId: node.ID, pullsAgain: false });
   return { ...settings, version: versionIn(output ?? '') };
+}
+
+/** @throws APP_REFUSED if the ingress cannot log requests */
+async function requireRequestLog(client: ApiClient, { controller, version }: IngressSettings): Promise<void> {
+  const refuse = (cause: string): Error => appError('APP_REFUSED', `-request-log needs ${cause}.`);
+  if (controller === undefined) throw refuse('the controller of the ingress');
+  if (version !== undefined && isOlder(version, '3.3.0')) throw refuse(`Traefik 3.3 or later, and not ${version}`);
+  if ((await client.get('/v1/steppe/ingress', {})).RequestLog === undefined) throw refuse('an upgrade of the servers');
 }
 
 /** A controller continues with the ACME account of a Traefik whose file it could not read. */

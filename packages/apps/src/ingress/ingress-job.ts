@@ -7,7 +7,7 @@ import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
 import { CERTIFICATES, hasIssuerTask, INGRESS, type IngressSettings } from './ingress-settings.js';
 import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
-import { issuerArguments, proxyArguments } from './traefik-arguments.js';
+import { issuerArguments, proxyArguments, REQUEST_LOG_VARIABLES } from './traefik-arguments.js';
 
 export const PROXY_TASK = 'traefik';
 export const ISSUER_TASK = 'issuer';
@@ -119,7 +119,7 @@ function proxyGroup(
 }
 
 function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[] {
-  const { controller, ca, email, server } = settings;
+  const { controller, ca, email, server, requestLog } = settings;
   // The task that orders certificates gets these.
   const Templates = ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }];
   const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings), 200, memory) };
@@ -142,7 +142,11 @@ function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[
       ...programFields(controller, 'run', hasIssuer ? 192 : 320),
       RestartPolicy: RESTART_FOR_EVER,
       Identity: { Env: true },
-      Env: { ACME_SERVER: server, ...(!hasIssuer && { ACME_EMAIL: email }) },
+      Env: {
+        ACME_SERVER: server,
+        ...(!hasIssuer && { ACME_EMAIL: email }),
+        ...(requestLog === true && { REQUEST_LOG: 'on' }),
+      },
       Templates: hasIssuer ? null : Templates,
     },
     { Name: 'wait', ...programFields(controller, 'wait', 96) },
@@ -170,6 +174,7 @@ const traefikFields = (
   Env: {
     GOMEMLIMIT: `${Math.floor(MemoryMB * 0.85)}MiB`,
     ...(settings.updates !== undefined && { STEPPE_UPDATES: `${settings.updates}` }),
+    ...(settings.requestLog === true && REQUEST_LOG_VARIABLES),
   },
   VolumeMounts: MOUNTS,
   Resources: { CPU, MemoryMB },

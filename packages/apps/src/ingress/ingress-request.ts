@@ -22,7 +22,10 @@ const SHARE_FLAGS = [
 
 /** What it leaves out stays as it is. */
 export interface IngressRequest {
-  readonly settings: Pick<IngressSettings, 'readTimeout' | 'responseTimeout' | 'trustedProxies' | 'memory'> &
+  readonly settings: Pick<
+    IngressSettings,
+    'readTimeout' | 'responseTimeout' | 'trustedProxies' | 'memory' | 'requestLog'
+  > &
     Readonly<Record<'email' | 'server', string | undefined>>;
   /** Those of the namespace. */
   readonly terms: Omit<NamespaceTerms[number], 'namespace'>;

@@ -31,6 +31,8 @@ const SETTINGS = v.object({
   readTimeout: v.optional(v.string()),
   responseTimeout: v.optional(v.string()),
   trustedProxies: v.optional(v.array(v.string())),
+  /** Only with a controller. */
+  requestLog: v.optional(v.boolean()),
   /** In MiB, if the user has chosen it. */
   memory: v.optional(v.number()),
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),

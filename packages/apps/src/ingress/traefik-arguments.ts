@@ -1,8 +1,10 @@
 import { authorityOf } from './certificates.js';
 import { DEFAULT_READ_TIMEOUT, hasIssuerTask, type IngressSettings } from './ingress-settings.js';
 import {
+  ACCESS_LOG_SOCKET,
   ACME_CA_FILE,
   CATALOG_SOCKET,
+  EXPORT_QUEUE,
   issuerStorage,
   PRIVATE_PORT,
   PROXY_FILE,
@@ -11,6 +13,29 @@ import {
 } from './layout.js';
 
 const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
+
+const LOGGED_FIELDS = ['RouterName', 'RequestMethod', 'RequestHost', 'RequestPath', 'DownstreamStatus', 'Duration'];
+
+const REQUEST_LOG_ARGUMENTS = [
+  '--experimental.otlpLogs=true',
+  `--accessLog.otlp.grpc.endpoint=unix:${ACCESS_LOG_SOCKET}`,
+  '--accessLog.otlp.grpc.insecure=true',
+  // The health check then shows the controller that the log works, also without visitors.
+  '--accessLog.addInternals=true',
+  '--accessLog.bufferingSize=256',
+  '--accessLog.fields.defaultMode=drop',
+  ...LOGGED_FIELDS.map((name) => `--accessLog.fields.names.${name}=keep`),
+  // The queue of the log has whole URLs, which could otherwise take 1 MiB each.
+  ...['web', 'websecure', 'private'].map((name) => `--entryPoints.${name}.http.maxHeaderBytes=32768`),
+];
+
+/** Those of OpenTelemetry's exporter, in milliseconds and records. */
+export const REQUEST_LOG_VARIABLES = {
+  OTEL_BLRP_SCHEDULE_DELAY: '100',
+  OTEL_BLRP_EXPORT_TIMEOUT: '2000',
+  OTEL_BLRP_MAX_QUEUE_SIZE: `${EXPORT_QUEUE}`,
+  OTEL_BLRP_MAX_EXPORT_BATCH_SIZE: `${EXPORT_QUEUE}`,
+};
 
 export function proxyArguments(settings: IngressSettings): readonly string[] {
   const {
@@ -70,6 +95,7 @@ export function proxyArguments(settings: IngressSettings): readonly string[] {
     `--providers.nomad.endpoint.address=unix://${CATALOG_SOCKET}`,
     // The controller puts 17 characters before the name of a service.
     '--providers.nomad.defaultRule=Host(`{{ normalize .Name | substr 17 -1 }}`)',
+    ...(settings.requestLog === true ? REQUEST_LOG_ARGUMENTS : []),
   ];
 }
 

@@ -40,6 +40,8 @@ export { readIngress } from '../ingress/ingress-status.js';
 export { addCertificate, removeCertificates } from '../ingress/own-certificates.js';
 export { askCertificate, certificateProblem, ORDER_IS_WAITING } from '../ingress/presented-certificate.js';
 export { leavesOutDomains, shareProblem } from '../ingress/share-problems.js';
+export { proxyMemoryOf } from '../ingress/stored-ingress.js';
+export { readRequests } from '../status/app-requests.js';
 export { SAFE_TRAEFIK } from '../ingress/traefik-release.js';
 export { nanoseconds } from '../jobs/app-runtime.js';
 export { withSource } from '../jobs/job-source.js';

@@ -1,9 +1,10 @@
 // The status of an app, together with what the ingress does for it.
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, AppTraffic } from '@steppe/api';
 import { judgeHelper } from '../earlier/helper-version.js';
 import { readIngress } from '../ingress/ingress-status.js';
 import { PRIVATE_PORT, privateHost } from '../ingress/layout.js';
 import type { AppState } from '../record/app-state.js';
+import { readTraffic } from './app-requests.js';
 import { readAppStatus, type AppStatus } from './app-status.js';
 import { judgeDomains, withDomains } from './domain-health.js';
 import { hasPrivatePort, judgePrivatePort } from './private-port.js';
@@ -14,6 +15,10 @@ export type ShownStatus = AppStatus & {
   readonly NodeVersion: string;
   /** Whether only the region's machines reach its `Addresses`. */
   readonly HasPrivatePort: boolean;
+  /** `null` if the ingress logs no requests of the app, or cannot tell. */
+  readonly Traffic: AppTraffic | null;
+  /** Why it cannot tell, or empty. */
+  readonly TrafficProblem: string;
 };
 
 interface AppReport {
@@ -35,6 +40,7 @@ export async function readAppReport(client: ApiClient, app: AppState): Promise<A
       NodeVersion: app.spec?.runtime.node ?? '',
       HasPrivatePort: hasPrivatePort(job) && exposures.length === 0,
       PrivateAddress: isReachable ? `http://${privateHost(namespace, name)}:${PRIVATE_PORT}` : '',
+      ...(await readTraffic(client, ingress, app)),
     },
     warnings: [...(job === undefined ? [] : judgeHelper(job)), ...findings.map(({ text }) => text), ...exposures],
   };

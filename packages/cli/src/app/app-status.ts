@@ -1,5 +1,6 @@
 import type { ApiClient, Job } from '@steppe/api';
 import { readAppReport, type ShownStatus } from '@steppe/apps/internal';
+import { describeTraffic } from '@steppe/domain/apps/internal';
 import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
@@ -12,7 +13,7 @@ import { COMMON_FLAGS, openApp } from './find-app.js';
 export const appStatus = defineCommand({
   flags: { ...COMMON_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
-  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, processes, pre-deploy step, cron tasks and volumes.',
+  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, recent requests, processes, pre-deploy step, cron tasks and volumes.',
   run: async ({ flags, io }) => {
     const { client, app } = await openApp(flags, io);
     const { job } = app;
@@ -54,7 +55,7 @@ async function describeDeployed(client: ApiClient, status: ShownStatus, job: Job
 }
 
 function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string])[]): string {
-  const { Serving, NewestRelease: newest, Stopped, ReleaseStep } = status;
+  const { Serving, NewestRelease: newest, Stopped, ReleaseStep, Traffic, TrafficProblem } = status;
   const other =
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
   const isStepOutdated = ReleaseStep?.Status === 'failed' && ReleaseStep.Time < (newest?.Time ?? 0);
@@ -69,6 +70,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     ['Addresses', [...status.Domains.map((domain) => `https://${domain}`), ...open].join(', ')],
     ['Instances', closed.length === 0 ? '' : `${closed.join(', ')} (only from the region's machines)`],
     ['Private Address', status.PrivateAddress],
+    ['Requests', Traffic === null ? TrafficProblem && `unknown: ${TrafficProblem}` : describeTraffic(Traffic)],
     ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
     ['Last Backup', status.LastBackup === null ? 'none' : formatAge(status.LastBackup, Date.now())],
   ] as const;

@@ -129,5 +129,10 @@ export const DEPLOY_GROUP: CommandGroup = {
       synopsis: 'serve the domains of a namespace with HTTPS',
       load: async () => (await import('../ingress/ingress-enable.js')).ingressEnable,
     },
+    {
+      name: 'ingress status',
+      synopsis: 'show the settings of the ingress',
+      load: async () => (await import('../ingress/ingress-status.js')).ingressStatus,
+    },
   ],
 };

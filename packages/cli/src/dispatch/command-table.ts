@@ -42,6 +42,7 @@ const NEWER_NAMES: ReadonlySet<string> = new Set([
   'ingress certificate remove',
   'ingress disable',
   'ingress enable',
+  'ingress status',
   'job logs',
   'leave',
   'machine add',

@@ -53,6 +53,11 @@ const FLAGS = {
     kind: 'int',
     usage: `memory of the proxy in MiB; initially ${INGRESS_DEFAULTS.memory}, or at most 40% of the node’s`,
   },
+  'request-log': {
+    kind: 'bool',
+    usage:
+      'log the requests of the apps in all namespaces, for `app logs -requests` and `app status`; -request-log=false turns that off; initially off',
+  },
   'max-routes': { kind: 'int', usage: `routes that this namespace may have; initially ${DEFAULT_SHARE.routes}` },
   'max-tags-kib': { kind: 'int', usage: `size of all its tags in KiB; initially ${DEFAULT_SHARE.tagsKib}` },
   'max-domains': { kind: 'int', usage: `domains that it may have; initially ${DEFAULT_SHARE.domains}` },
@@ -87,6 +92,7 @@ export const ingressEnable = defineCommand({
         responseTimeout: parseTimeout('-response-timeout', flags['response-timeout']),
         trustedProxies: splitLists(flags['trusted-proxies']),
         memory,
+        requestLog: flags['request-log'],
       },
       terms: {
         routes: flags['max-routes'],

@@ -216,6 +216,18 @@ export class AllocFiles {
     return this.#withDirectory(LOGS_PATH, async (logs) => watchOnce(logs, onChange));
   }
 
+  /**
+   * Lends a path to a socket on which a task listens. A task cannot make it lead out of the allocation.
+   * @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND
+   */
+  async withSocket<T>(path: string, action: (socketPath: string) => Promise<T>): Promise<T> {
+    await requireMountsBelow(this.#root);
+    return this.#with(path, async (entry) => {
+      if (entry.stats.isSocket() && !entry.isLink) return action(entry.pinnedPath);
+      throw refused(path, `not a socket: ${JSON.stringify(path)}`);
+    });
+  }
+
   /** Looks up a path, and the targets of symlinks on the way, inside the allocation. */
   #resolve(path: string): ResolvedPath {
     const names = namesBelow(this.#root, join(this.#root, path));

@@ -23,3 +23,4 @@ export {
 } from './app-marks.js';
 export { prefersDifferentNodes, startsReplacementFirst } from './app-placement.js';
 export { isIngress } from './ingress-job.js';
+export { describeTraffic } from './traffic-text.js';

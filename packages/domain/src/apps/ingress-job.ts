@@ -1,5 +1,8 @@
 /** The job of `steppe ingress`. Its namespace identifies it, because any job can copy an ID or metadata. */
 export const INGRESS_JOB = { id: 'steppe-ingress', namespace: 'steppe-ingress' } as const;
 
+/** In the directory of its task `controller`, which tells the node's agent there about the requests of apps. */
+export const REQUEST_LOG_SOCKET = 'local/request-log.sock';
+
 export const isIngress = (namespace: string, jobId: string): boolean =>
   namespace === INGRESS_JOB.namespace && jobId === INGRESS_JOB.id;

@@ -160,7 +160,7 @@ export { withImplicitConstraints } from '../job/canonical/implicit-constraints.j
 export { writtenName } from '../job/file/schema-shapes.js';
 export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps/certificate-paths.js';
 export { BACKUPS_NAMESPACE } from '../apps/backups-namespace.js';
-export { INGRESS_JOB, isIngress } from '../apps/ingress-job.js';
+export { INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
 export { distinctCapabilities } from '../volume/dynamic-volume.js';

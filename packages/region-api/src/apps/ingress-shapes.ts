@@ -22,6 +22,7 @@ import {
 } from '@steppe/region/internal';
 import {
   ALLOCATIONS,
+  jobKey,
   NODES,
   SERVICE_INSTANCES,
   serviceKey,
@@ -63,11 +64,14 @@ export class IngressShapes {
     const Domains = [...namespacesWithApps(reader)]
       .filter(isVisible)
       .flatMap((name) => this.#domains.get(name).domains);
+    const serving = instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)));
+    const Enabled = Namespaces.length > 0 && readIngressPolicy(reader).requestLog === true;
     return {
-      Address: instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)))?.address ?? '',
+      Address: serving?.address ?? '',
       Domains,
       HasController,
       Namespaces,
+      RequestLog: { AllocID: (Enabled && serving?.allocId) || '', Enabled },
       Shares: Namespaces.map((name) => this.#routes.get(name).share),
       ...(HasController && uncertified(reader, Domains)),
     };
@@ -141,6 +145,7 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
     claim === undefined || domains === undefined
       ? []
       : {
+          CreateIndex: reader.get(APPS, jobKey(claim.job))?.createIndex ?? 0,
           Domains: [...claim.domains].filter((domain) => domains.has(domain) && !owners.isTaken(domain, claim.job)),
           Instances: encodeInstances(
             reader,

@@ -113,6 +113,10 @@ export const INGRESS = named(
       Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
     },
     {
+      RequestLog: objectOf({
+        AllocID: { ...TEXT, description: 'The allocation that has the log; empty unless it is on and healthy.' },
+        Enabled: { ...FLAG, description: 'Whether it logs the requests of those namespaces.' },
+      }),
       Shares: { ...listOf(SHARE), description: 'One for each of those namespaces.' },
       Uncertified: {
         ...listOf(TEXT),
@@ -140,7 +144,9 @@ const ROUTED = {
 };
 
 export const ROUTES = objectOf({
-  Apps: listOf(objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED })),
+  Apps: listOf(
+    objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED }, { CreateIndex: INTEGER }),
+  ),
   Grants: listOf(objectOf({ Domain: TEXT, Namespace: TEXT })),
   Namespaces: listOf(objectOf({ Domains: INTEGER, Name: TEXT, Orders: INTEGER, Routes: INTEGER, Trust: listOf(TEXT) })),
   NodeAddresses: listOf(TEXT),

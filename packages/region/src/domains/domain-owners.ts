@@ -12,6 +12,7 @@ const POLICY = v.object({
   /** Each lets the jobs of a namespace serve a domain, and an app among them take it over. */
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() })), []),
   terms: v.optional(NAMESPACE_TERMS, []),
+  requestLog: v.optional(v.boolean()),
 });
 export type IngressPolicy = v.InferOutput<typeof POLICY>;
 

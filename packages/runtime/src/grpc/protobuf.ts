@@ -1,8 +1,8 @@
 /**
  * Type of a field. `int` is an integer up to 2^53, `int64` any signed 64-bit integer, `size` one that is clamped to the
- * safe integers from 0, and `map` a `map<string, string>`.
+ * safe integers from 0, and `map` a `map<string, string>`. `fixed64` is only decoded.
  */
-type Kind = 'int' | 'int64' | 'size' | 'map' | 'bool' | 'bytes' | 'text' | (() => MessageCodec<never>);
+type Kind = 'int' | 'int64' | 'fixed64' | 'size' | 'map' | 'bool' | 'bytes' | 'text' | (() => MessageCodec<never>);
 
 export interface Field {
   readonly number: number;
@@ -10,8 +10,18 @@ export interface Field {
   readonly repeated?: boolean;
 }
 
-const DEFAULTS = { int: 0, int64: 0n, size: 0, map: undefined, bool: false, bytes: Buffer.alloc(0), text: '' } as const;
+const DEFAULTS = {
+  int: 0,
+  int64: 0n,
+  fixed64: 0n,
+  size: 0,
+  map: undefined,
+  bool: false,
+  bytes: Buffer.alloc(0),
+  text: '',
+} as const;
 const VARINT = 0;
+const FIXED64 = 1;
 const LENGTH_DELIMITED = 2;
 
 /** The part of protocol buffers (version 3) that the messages of etcd and CSI need. */
@@ -101,6 +111,7 @@ export class MessageCodec<T extends object> {
   }
 
   #readField(reader: Reader, { kind }: Field, wireType: number): unknown {
+    if (kind === 'fixed64' && wireType === FIXED64) return reader.fixed64();
     const expected = typeof kind === 'function' || kind === 'bytes' || kind === 'text' ? LENGTH_DELIMITED : VARINT;
     if (wireType !== expected) throw new RangeError(`expected wire type ${expected}, got ${wireType}`);
     if (typeof kind === 'function') return kind().#read(reader.nested());
@@ -235,6 +246,10 @@ class Reader {
     const wide = Number(BigInt.asIntN(64, this.varint()));
     if (!Number.isSafeInteger(wide)) throw new RangeError('integer exceeds 2^53');
     return wide;
+  }
+
+  fixed64(): bigint {
+    return this.#bytes.readBigUInt64LE(this.#advance(8));
   }
 
   bytes(): Buffer {

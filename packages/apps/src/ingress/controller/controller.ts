@@ -13,6 +13,7 @@ import { ChallengeServer } from './challenge-server.js';
 import { HOLDERS, type Holder } from './host-holders.js';
 import { Issuer } from './issuer.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
+import type { RequestLog } from './request-log.js';
 import { ROUTE_TABLE, termsIn, withRechecked, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
 import { STICKY_PAUSE_MS, StickyWatch } from './sticky-watch.js';
@@ -41,6 +42,8 @@ interface ControllerDeps {
   readonly client: ApiClient;
   readonly clock: Clock;
   readonly logger: Logger;
+  /** Without it, the proxy reports no requests. */
+  readonly requests?: RequestLog | undefined;
 }
 
 /** Keeps the proxy supplied with routes and certificates. No request passes through it. */
@@ -163,6 +166,7 @@ export class Controller {
       context,
     );
     this.#holders = holders;
+    this.#deps.requests?.route(table.Apps);
     // This comes first, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);
     for (const problem of problems)

@@ -1,14 +1,17 @@
 // The program that `steppe ingress enable` uploads. With the argument `wait`, it ends once the controller is ready.
 import { createClient } from '@steppe/api/node';
-import { silentLogger, SystemClock, type LogFields } from '@steppe/runtime';
+import { REQUEST_LOG_SOCKET } from '@steppe/domain/internal';
+import { silentLogger, SystemClock, type LogFields, type Logger } from '@steppe/runtime';
 import { httpRequest } from '@steppe/runtime/http/internal';
-import { retry } from '@steppe/runtime/internal';
+import { rateLimitedLogger, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
-import { ACME_CA_FILE, CATALOG_SOCKET, VOLUME_DIRECTORY } from '../layout.js';
+import { ACCESS_LOG_SOCKET, ACME_CA_FILE, CATALOG_SOCKET, VOLUME_DIRECTORY } from '../layout.js';
 import type { AcmeSettings } from './acme-client.js';
 import { Controller } from './controller.js';
 import { createDefaultCertificate } from './proxy-config.js';
+import { RequestLogServer } from './request-log-server.js';
+import { RequestLog } from './request-log.js';
 import { readOrEmpty, readState, writeState } from './state-file.js';
 
 const SETTINGS_FILE = `${VOLUME_DIRECTORY}/acme-settings.json`;
@@ -18,6 +21,7 @@ const {
   NOMAD_PORT_issuer: issuerPort,
   ACME_SERVER: server = '',
   ACME_EMAIL: email = '',
+  REQUEST_LOG: logsRequests,
 } = process.env;
 
 function log(message: string, fields: LogFields = {}): void {
@@ -38,6 +42,15 @@ function loadAcmeSettings(): AcmeSettings {
   return { server, ...given };
 }
 
+/** The routes do not depend on it, so a failure is only logged. */
+function startRequestLog(logger: Logger): RequestLog {
+  const requests = new RequestLog(clock);
+  new RequestLogServer(requests, rateLimitedLogger(logger, clock, { burst: 10, perSecond: 1 / 60 }))
+    .listen({ proxy: ACCESS_LOG_SOCKET, agent: `/${REQUEST_LOG_SOCKET}` })
+    .catch((error: unknown) => log('failed to start the request log', { error }));
+  return requests;
+}
+
 /** Waits up to about two minutes. */
 const awaitController = (): Promise<unknown> =>
   retry({ clock, backoff: { baseMs: 20, maxMs: 200 }, maxAttempts: 600 }, () =>
@@ -48,10 +61,11 @@ if (process.argv[2] === 'wait') {
   void awaitController().then(() => process.exit());
 } else {
   const logger = { ...silentLogger, info: log, warn: log, error: log, isEnabled: () => true };
+  const requests = logsRequests === undefined ? undefined : startRequestLog(logger);
   void createDefaultCertificate(clock.now()).then((defaultCertificate) =>
     new Controller(
       { acme: loadAcmeSettings(), defaultCertificate },
-      { client: createClient({ address }), clock, logger },
+      { client: createClient({ address }), clock, logger, requests },
     ).start(),
   );
 }

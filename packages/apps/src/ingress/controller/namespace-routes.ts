@@ -8,6 +8,7 @@ import {
 } from '@steppe/domain/internal';
 import { privateHost } from '../layout.js';
 import { BANDS, groupBy, NamespaceRouters, type RankedRouter, type Rights } from './ranked-routers.js';
+import { ownerOf } from './route-table.js';
 import type { Source } from './sources.js';
 
 interface RouteContext {
@@ -37,7 +38,7 @@ export function routersOfNamespace(sources: readonly Source[], context: RouteCon
       if (first === undefined) continue;
       const isUp = [first, ...rest].some(({ source }) => source.isUp);
       const refusal = first.router.refusal ?? (isUp && isAmbiguous ? 'instances define it differently' : undefined);
-      addRouter({ ...first.router, refusal }, { isUp, warn: first.source.warn }, routers, context);
+      addRouter({ ...first.router, refusal }, { ...first.source, isUp }, routers, context);
     }
   }
   return routers.all.concat(addresses);
@@ -56,17 +57,22 @@ function addApp(
   const isOpen = appService !== undefined && refusal === undefined && context.countServers(appService.id) > 0;
   if (isOpen) context.use(appService.id);
   const target = isOpen ? { service: qualifiedNameOf(appService), middlewares: 'retry' } : undefined;
+  const owner = ownerOf(app);
   // Traefik may reject a service that tags have changed.
-  routers.addDomains(app.Domains, target, (context.graph.get(appService?.id ?? '')?.fields.size ?? 0) > 1);
+  routers.addDomains(
+    { domains: app.Domains, owner },
+    target,
+    (context.graph.get(appService?.id ?? '')?.fields.size ?? 0) > 1,
+  );
   // It matches in any domain of the agents' DNS.
   const rule = `HostRegexp(\`^${privateHost(app.Namespace, privateNameOf(app.Name), '').replaceAll('.', '[.]')}\`)`;
   const fields = { ...(target ?? { service: 'unavailable@file' }), rule, entrypoints: 'private' };
-  return [{ protocol: 'http', band: BANDS.own, priority: 0n, step: isOpen ? 1 : 0, fields }];
+  return [{ protocol: 'http', band: BANDS.own, priority: 0n, step: isOpen ? 1 : 0, fields, owner }];
 }
 
 function addRouter(
   router: Router,
-  { isUp, warn }: Pick<Source, 'isUp' | 'warn'>,
+  { isUp, warn, app }: Pick<Source, 'isUp' | 'warn' | 'app'>,
   routers: NamespaceRouters,
   context: RouteContext,
 ): void {
@@ -93,7 +99,8 @@ function addRouter(
         ? 'open'
         : 'closed';
   const cost = step === 'open' ? load.cost : 0;
-  if (!router.lacksRule && routers.add(withoutSharedConnections(router, hosts, context), { step, mayRestrict, cost })) {
+  const state = { step, mayRestrict, cost, owner: app && ownerOf(app) } as const;
+  if (!router.lacksRule && routers.add(withoutSharedConnections(router, hosts, context), state)) {
     if (step === 'open') for (const { id } of uses) context.use(id);
     return;
   }

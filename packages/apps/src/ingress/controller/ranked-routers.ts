@@ -28,6 +28,8 @@ export interface RankedRouter {
   readonly priority: bigint;
   readonly step: number;
   readonly fields: Fields;
+  /** The app whose requests it serves. */
+  readonly owner?: string | undefined;
 }
 
 export interface Rights {
@@ -46,6 +48,7 @@ interface RouterState {
   readonly mayRestrict: boolean;
   /** That of its middlewares. */
   readonly cost: number;
+  readonly owner: string | undefined;
 }
 
 /** Collects the routers of one namespace, within its budget for the work at each reload. */
@@ -74,9 +77,13 @@ export class NamespaceRouters {
   }
 
   /** Domains of equal length have the same default priority, and so can share a router. */
-  addDomains(domains: readonly string[], target: Fields | undefined, needsStandby: boolean): void {
+  addDomains(
+    { domains, owner }: { readonly domains: readonly string[]; readonly owner: string },
+    target: Fields | undefined,
+    needsStandby: boolean,
+  ): void {
     for (const [length, same] of groupBy(domains, (domain) => hostRule(domain).length)) {
-      const place = { protocol: 'http', band: BANDS.own, priority: BigInt(length) } as const;
+      const place = { protocol: 'http', band: BANDS.own, priority: BigInt(length), owner } as const;
       const rule = hostsRule(same, HTTP);
       if (target !== undefined) this.#routers.push({ ...place, step: STEPS.open, fields: { ...target, rule } });
       if (target === undefined || needsStandby)
@@ -92,7 +99,7 @@ export class NamespaceRouters {
   }
 
   /** @returns whether it is within the budget */
-  add(router: Router, { step, mayRestrict, cost }: RouterState): boolean {
+  add(router: Router, { step, mayRestrict, cost, owner }: RouterState): boolean {
     const { protocol, priority, rule, syntax } = router;
     const hasStandby = step === 'open' && mayRestrict;
     if (this.#budget <= 0) return false;
@@ -115,8 +122,8 @@ export class NamespaceRouters {
         ...('tls.passthrough' in router.fields && { 'tls.passthrough': 'true' }),
       };
       const fields = step === 'open' ? { ...router.fields, ...common } : shut;
-      this.#routers.push({ protocol, band, priority, step: STEPS[step], fields });
-      if (hasStandby) this.#routers.push({ protocol, band, priority, step: STEPS.standby, fields: shut });
+      this.#routers.push({ protocol, band, priority, step: STEPS[step], fields, owner });
+      if (hasStandby) this.#routers.push({ protocol, band, priority, step: STEPS.standby, fields: shut, owner });
     }
     return true;
   }
@@ -183,11 +190,16 @@ export function tagsOfRouters(routers: readonly RankedRouter[]): readonly (reado
   let rank = 1;
   return sorted.map((router, at) => {
     if (compare(sorted[at - 1] ?? router, router) !== 0) rank += 1;
+    // No tag has a part in the name, so no job can make its requests those of an app.
+    const name = router.owner === undefined ? `r${at}` : `r${at}-${router.owner}`;
     return Object.entries({ entrypoints: 'websecure', priority: `${rank}`, ...router.fields }).map(
-      ([field, value]) => `traefik.${router.protocol}.routers.r${at}.${field}=${value}`,
+      ([field, value]) => `traefik.${router.protocol}.routers.${name}.${field}=${value}`,
     );
   });
 }
+
+/** @param name - as in Traefik's log @returns empty for a router of no app */
+export const ownerOfRouter = (name: string): string => /\d-([\da-f]{16})@nomad$/.exec(name)?.[1] ?? '';
 
 export function groupBy<T, K>(all: Iterable<T>, keyOf: (each: T) => K): ReadonlyMap<K, readonly T[]> {
   const groups = new Map<K, T[]>();

@@ -1,4 +1,4 @@
-import { DEFAULT_SHARE, isHealthyService } from '@steppe/domain/internal';
+import { DEFAULT_SHARE, isHealthyService, shortDigest } from '@steppe/domain/internal';
 import * as v from 'valibot';
 
 const INSTANCE = v.object({
@@ -23,7 +23,7 @@ const TERMS = v.object({
 
 /** The reply of `/v1/steppe/ingress/routes`, which the controller also keeps in a file. */
 export const ROUTE_TABLE = v.object({
-  Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()) })),
+  Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()), CreateIndex: v.optional(v.number()) })),
   Services: v.array(SERVICE),
   Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
   /** The share of each, and what it is trusted with. Servers before 0.6.0 send none. */
@@ -42,6 +42,10 @@ export const termsIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferO
     Orders: DEFAULT_SHARE.orders,
     Trust: [],
   };
+
+/** Stands for an app in the names of its routers. One that is destroyed and created again is another. */
+export const ownerOf = ({ Namespace, Name, CreateIndex = 0 }: RouteTable['Apps'][number]): string =>
+  shortDigest(`${Namespace}/${Name}/${CreateIndex}`);
 
 export const isHealthy = ({ Health }: Instance): boolean => isHealthyService(Health);
 

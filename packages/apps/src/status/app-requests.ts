@@ -1,0 +1,56 @@
+// What the ingress has logged of an app's requests.
+import { UnexpectedResponse, type ApiClient, type AppRequests, type AppTraffic } from '@steppe/api';
+import { errorMessage } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { appError } from '../errors.js';
+import { readIngress, type IngressView } from '../ingress/ingress-status.js';
+import { requireKnown, type AppState } from '../record/app-state.js';
+
+const NOT_RUNNING = 'the ingress is not running';
+
+/** The figures, or why they are unknown. Without a log, or a route to the app, there is neither. */
+export async function readTraffic(
+  client: ApiClient,
+  { RequestLog }: IngressView,
+  { name }: AppState,
+): Promise<{ readonly Traffic: AppTraffic | null; readonly TrafficProblem: string }> {
+  if (RequestLog?.Enabled !== true) return { Traffic: null, TrafficProblem: '' };
+  if (RequestLog.AllocID === '') return { Traffic: null, TrafficProblem: NOT_RUNNING };
+  try {
+    const target = { id: RequestLog.AllocID, app: name };
+    const signal = AbortSignal.timeout(10_000);
+    const Traffic = await client.get('/v1/steppe/client/ingress/{id}/traffic/{app}', target, { signal });
+    return { Traffic, TrafficProblem: '' };
+  } catch (error) {
+    const isUnrouted = error instanceof UnexpectedResponse && error.code === 'REQUEST_LOG_APP_UNKNOWN';
+    return { Traffic: null, TrafficProblem: isUnrouted ? '' : oneLine(errorMessage(error)) };
+  }
+}
+
+/** The allocation that has the log; empty while none runs. @throws APP_REFUSED if there is no log */
+async function findRequestLog(
+  client: ApiClient,
+  { namespace }: AppState,
+  options: { readonly signal: AbortSignal },
+): Promise<string> {
+  const { RequestLog } = await readIngress(client, { namespace, ...options });
+  if (RequestLog === undefined) throw appError('APP_REFUSED', 'The servers need an upgrade for the request log.');
+  if (RequestLog.Enabled) return RequestLog.AllocID;
+  throw appError(
+    'APP_REFUSED',
+    `The ingress logs no requests of the namespace "${namespace}". With a management token, run \`steppe ingress enable -namespace=${namespace} -request-log\`.`,
+  );
+}
+
+/** Finds the ingress anew each time, because it can be replaced. */
+export async function readRequests(
+  client: ApiClient,
+  app: AppState,
+  range: { readonly after?: string; readonly limit?: number },
+  options: { readonly signal: AbortSignal },
+): Promise<AppRequests> {
+  requireKnown(app);
+  const id = await findRequestLog(client, app, options);
+  if (id === '') throw new Error(NOT_RUNNING);
+  return client.get('/v1/steppe/client/ingress/{id}/requests/{app}', { id, app: app.name, ...range }, options);
+}
