@@ -17,18 +17,31 @@ type Credentials = Readonly<Record<'AWS_ACCESS_KEY_ID' | 'AWS_SECRET_ACCESS_KEY'
 
 /** A real S3-compatible server on loopback, SeaweedFS, with the empty bucket `backups`. */
 export class S3Server {
-  readonly host = ownLoopbackHost();
-  readonly address: string = `http://${this.host}:8333`;
+  readonly address: string;
   /** A place in the bucket, as restic names it. */
-  readonly repository: string = `s3:${this.address}/backups/steppe`;
+  readonly repository: string;
+  /** The server has its bucket, and is ready, once an unsigned PUT to this URL succeeds. */
+  readonly readyUrl: string;
   readonly credentials: Credentials = { AWS_ACCESS_KEY_ID: 'writer', AWS_SECRET_ACCESS_KEY: 'secret-of-the-writer' };
   readonly readOnly: Credentials = { AWS_ACCESS_KEY_ID: 'reader', AWS_SECRET_ACCESS_KEY: 'secret-of-the-reader' };
   readonly #directory = createTempDirectory();
   #program: Program | undefined;
 
+  constructor(readonly host: string = ownLoopbackHost()) {
+    this.address = `http://${host}:8333`;
+    this.repository = `s3:${this.address}/backups/steppe`;
+    this.readyUrl = `http://${host}:8888/buckets/backups/ready`;
+  }
+
   static async start(): Promise<S3Server> {
     const server = new S3Server();
-    await server.#run();
+    const [program = '', ...args] = server.prepareCommand();
+    server.#program = new Program(program, args, { runner: [], cwd: server.#directory });
+    await eventually(async () => {
+      const reply = await fetch(server.readyUrl, { method: 'PUT', body: 'ready' });
+      if (!reply.ok) throw new Error(`SeaweedFS responded with ${reply.status}: ${await reply.text()}`);
+      await (await fetch(server.address)).text();
+    });
     return server;
   }
 
@@ -38,7 +51,8 @@ export class S3Server {
     removeDirectory(this.#directory);
   }
 
-  async #run(): Promise<void> {
+  /** For a test that runs the server in another network. */
+  prepareCommand(): readonly string[] {
     const at = (name: string): string => join(this.#directory, name);
     const identity = ({ AWS_ACCESS_KEY_ID: name, AWS_SECRET_ACCESS_KEY }: Credentials, actions: string[]): object => ({
       name,
@@ -48,18 +62,18 @@ export class S3Server {
     const identities = [identity(this.credentials, ['Admin']), identity(this.readOnly, ['Read', 'List'])];
     writeFileSync(at('s3.json'), JSON.stringify({ identities }));
     mkdirSync(at('data'));
-    const args = [
-      ['server', `-dir=${at('data')}`, `-ip=${this.host}`, '-master.peers=none', '-master.telemetry=false'],
+    return [
+      [
+        WEED ?? 'weed',
+        'server',
+        `-dir=${at('data')}`,
+        `-ip=${this.host}`,
+        '-master.peers=none',
+        '-master.telemetry=false',
+      ],
       ['-master.volumeSizeLimitMB=256', '-volume.max=100', '-volume.minFreeSpace=0'],
       ['-s3', `-s3.config=${at('s3.json')}`, '-s3.port.iceberg=0'],
       [`-s3.localSocket=${at('s3.sock')}`, `-filer.localSocket=${at('filer.sock')}`],
     ].flat();
-    this.#program = new Program(WEED ?? 'weed', args, { runner: [], cwd: this.#directory });
-    // The filer takes unsigned requests. The first file makes the master create volumes, which takes a moment.
-    await eventually(async () => {
-      const reply = await fetch(`http://${this.host}:8888/buckets/backups/ready`, { method: 'PUT', body: 'ready' });
-      if (!reply.ok) throw new Error(`SeaweedFS responded with ${reply.status}: ${await reply.text()}`);
-      await (await fetch(this.address)).text();
-    });
   }
 }

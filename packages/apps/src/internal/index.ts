@@ -75,4 +75,5 @@ export {
 } from '../status/backup-record.js';
 export type { BackupProblem, BackupRecord } from '../status/backup-record.js';
 export { backUpVolumes, saveVolume } from '../volumes/save-volumes.js';
-export { restoreVolume } from '../volumes/volume-archive.js';
+export { compressWithLabel } from '../volumes/archive-label.js';
+export { labelOf, restoreVolume } from '../volumes/volume-archive.js';

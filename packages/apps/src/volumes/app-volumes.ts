@@ -152,7 +152,7 @@ export async function ensureVolumes(
 const isRefused = (error: unknown): boolean =>
   error instanceof Error && error.cause instanceof UnexpectedResponse && error.cause.code === 'VOLUME_REFUSED';
 
-const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
+export const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
   ...app,
   volumes: await withErrorPrefix('Error listing the volumes: ', () => listAppVolumes(client, volumePrefix(app.name))),
 });
@@ -172,13 +172,16 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
 }
 
 /** Its node may return, and must not offer it then. With `force`, no file is deleted. */
-async function giveUp({ client, report }: Session, { ID: id, Name, Namespace, NodeID }: HostVolumeStub): Promise<void> {
+export async function giveUp(
+  { client, report }: Session,
+  { ID: id, Name, Namespace, NodeID }: HostVolumeStub,
+): Promise<void> {
   const { HostPath } = await client.get('/v1/volume/host/{id}', { id });
   await client.delete('/v1/volume/host/{id}', { id, force: true }).catch((cause: unknown) => {
     if (statusOf(cause) !== 403) throw cause;
     throw appError(
       'APP_REFUSED',
-      `This token may not give up the volume ${Name}. Run \`steppe volume delete -type=host -force -namespace=${Namespace} ${id}\` with another, and deploy again.`,
+      `This token may not give up the volume ${Name}. Run \`steppe volume delete -type=host -force -namespace=${Namespace} ${id}\` with another, and repeat this command.`,
     );
   });
   const message = `Gave up the volume ${Name} on node ${NodeID.slice(0, 8)}. Any files stay in ${HostPath} there.`;

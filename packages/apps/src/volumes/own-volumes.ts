@@ -21,11 +21,11 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   if (app.volumes === undefined) return undefined;
   const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
   const [volume, ...others] = volumesNamed(app, source);
-  const restore = `\`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\``;
+  const restore = `\`steppe app volume restore -new-volumes ${shellWord(keyOf(source))} FILE\``;
   const { deployAnew } = TERMS[app.caller];
   const anew =
     serversOf(app).keepsStopped && app.spec !== undefined
-      ? `To continue from a saved archive, run \`steppe app stop\`, ${deployAnew}, ${restore} and \`steppe app start\`. To start without the data, run only ${deployAnew}.`
+      ? `To continue from a saved archive, run \`steppe app stop\`, ${restore} and \`steppe app start\`; -backup=latest takes the place of the file. To start without the data, run ${deployAnew}.`
       : `To start without the data, run ${deployAnew}.`;
   if (volume === undefined) {
     const wasMounted = app.versions.some((job) => isAppJob(job) && sourcesOf(job).includes(source));
@@ -49,8 +49,10 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     return {
       kind: 'unavailable',
       cause: `the volume ${source} is not offered by its node ${node}`,
-      remedy: `If the log of that node says that its directory is missing, put that back if you can. ${anew}`,
+      remedy: `If the log of that node says that its directory is missing, put that back if you can. Otherwise run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
     };
+  if (isUnfilled(app, source) && recorded?.ID !== volume.ID && volume.PluginID !== '')
+    return { kind: 'replaced', cause: `the restore of the volume ${source} is unfinished`, remedy: anew };
   // Whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
   return {
@@ -59,6 +61,10 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     remedy: `To use that one with whatever it holds, run ${deployAnew}.`,
   };
 }
+
+/** Whether a restore has begun to replace a lost volume, and has not filled the new one. */
+export const isUnfilled = ({ record }: AppState, source: string): boolean =>
+  record.Volumes.filter(({ Source }) => Source === source).length > 1;
 
 export const problemText = ({ cause, remedy }: VolumeProblem): string =>
   `${cause.charAt(0).toUpperCase()}${cause.slice(1)}. ${remedy}`;

@@ -11,7 +11,9 @@ import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
 import { serversOf } from '../servers/servers-of.js';
 import { listAppAllocations } from '../status/app-allocations.js';
+import { acceptVolume } from '../status/backup-record.js';
 import { readLabel, type Chunks } from './archive-label.js';
+import { despiteUnfilled, recordFilled, replaceLostVolumes } from './lost-volumes.js';
 import { keyOf } from './volume-names.js';
 
 export const MEMORY_MB = 128;
@@ -22,16 +24,18 @@ interface Restoring {
   readonly replaces: boolean;
   /** Allows that also with an archive that was not saved from this volume. */
   readonly allowsForeign: boolean;
+  /** Gives up the volumes of a node that has been removed, and creates others. */
+  readonly allowsNew: boolean;
 }
 
-/** Changes the volume only after the whole archive has been unpacked. @returns the command that starts the app */
+/** Changes the volume only after the whole archive has been unpacked. @returns a sentence with the next step */
 export async function restoreVolume(
   session: Session,
   app: DeployedApp,
   name: string,
-  { archive, replaces, allowsForeign }: Restoring,
+  { archive, replaces, allowsForeign, allowsNew }: Restoring,
 ): Promise<string> {
-  const { destination } = mountNamed(app, name);
+  const { source, destination } = mountNamed(app, name);
   await requireUnused(session, app);
   const { label, chunks } = await (session.signal ? abortable(readLabel(archive), session.signal) : readLabel(archive));
   if (label !== labelOf(app, name) && !allowsForeign) {
@@ -42,15 +46,21 @@ export async function restoreVolume(
     session.report({ type: 'warning', message: `the archive is ${origin}` });
   }
   const args = ['restore', destination, ...(replaces ? ['replace'] : []), ...(label === undefined ? [] : ['saved'])];
-  await withOneOff(session, app, MEMORY_MB, async (oneOff) => {
+  const target = allowsNew ? await replaceLostVolumes(session, app) : app;
+  await withOneOff(session, despiteUnfilled(target), MEMORY_MB, async (oneOff) => {
     // Somebody may start the app during a long transfer.
     const input = beforeLast(chunks, () => requireUnused(session, app, oneOff.allocation.ID));
     for await (const _ of runHelper(session, oneOff, args, input));
   });
-  return serversOf(app).commandTo('start', app.name);
+  const unfilled = await recordFilled(session, target, source);
+  await acceptVolume(session.client, app.name, name);
+  return unfilled.length > 0
+    ? `The app can start when these are restored too: ${unfilled.join(', ')}.`
+    : `${serversOf(app).commandTo('start', app.name)} starts the app.`;
 }
 
-export const labelOf = (app: DeployedApp, name: string): string => `${app.namespace}/${app.name}/${name}`;
+export const labelOf = (app: Pick<DeployedApp, 'namespace' | 'name'>, name: string): string =>
+  `${app.namespace}/${app.name}/${name}`;
 
 export function mountNamed({ spec: { runtime } }: DeployedApp, name: string): VolumeMount {
   const mount = runtime.volumes.find(({ source }) => keyOf(source) === name);

@@ -1,8 +1,11 @@
-import { restoreVolume, saveVolume } from '@steppe/apps/internal';
+import { compressWithLabel, labelOf, restoreVolume, saveVolume } from '@steppe/apps/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { createReadStream, lstatSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { chooseBackup, describeBackup, findRepository, REPOSITORY_FLAGS } from '../backups/fetch-backup.js';
+import { parseVolumeFile, volumeFile } from '../backups/repository.js';
+import { Restic } from '../backups/restic.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
@@ -36,23 +39,49 @@ export const appVolumeRestore = defineCommand({
     ...COMMON_FLAGS,
     replace: { kind: 'bool', usage: 'delete the files that the volume has' },
     foreign: { kind: 'bool', usage: 'let -replace use an archive that was not saved from this volume of this app' },
+    backup: {
+      kind: 'string',
+      usage: 'in place of a file, a scheduled backup: latest, or an ID of `steppe backups list`',
+    },
+    ...REPOSITORY_FLAGS,
+    'new-volumes': { kind: 'bool', usage: 'give up the volumes of a node that has been removed, and create others' },
   },
-  takes: '<volume> <file>',
-  help: 'Fills a volume of a stopped app from a gzipped tar archive, or from standard input with "-". The volume changes only after the whole archive has been unpacked, so its node needs room for both.',
+  takes: '<volume> [<file>]',
+  help: 'Fills a volume of a stopped app from a gzipped tar archive, from standard input with "-", or with -backup from a repository, which needs restic on this machine. The volume changes only after the whole archive has been unpacked, so its node needs room for both.',
   run: async ({ flags, args, io }) => {
-    const [name, file] = requireBoth(args);
+    const { backup: wanted } = flags;
+    if (wanted !== undefined && args.length !== 1)
+      throw new UsageError('With -backup, this command takes one argument: <volume>');
+    if (wanted === undefined && (flags.repository ?? flags['passphrase-file']) !== undefined)
+      throw new UsageError('-repository and -passphrase-file need -backup');
+    const [name = '', file = ''] = wanted === undefined ? requireBoth(args) : args;
     if (file === '-' && io.isInputTerminal === true)
       throw new UsageError('An archive cannot come from a terminal: name a file');
     const { client, report, app } = await findApp(flags, io);
-    // The file is opened only when somebody listens for its errors.
+    const repository = wanted === undefined ? undefined : await findRepository(flags, io, () => client);
+    const options = {
+      replaces: flags.replace === true,
+      allowsForeign: flags.foreign === true,
+      allowsNew: flags['new-volumes'] === true,
+    };
+    // Ends restic, if the restore is refused after its first bytes.
+    const reading = new AbortController();
+    let origin = '';
+    // The source is opened only when somebody listens for its errors.
     async function* read(): AsyncIterable<Uint8Array> {
-      yield* file === '-' ? io.input() : createReadStream(file);
+      if (repository === undefined) return yield* file === '-' ? io.input() : createReadStream(file);
+      const restic = await Restic.open(repository, { environment: io.environment, signal: reading.signal });
+      const own = volumeFile({ namespace: app.namespace, app: app.name, volume: name });
+      const stored = chooseBackup(await restic.list(), wanted ?? '', own);
+      const saved = parseVolumeFile(stored.file);
+      if (saved === undefined) throw new Error(`${wanted} is not the backup of a volume`);
+      origin = ` from ${describeBackup(stored)}`;
+      yield* compressWithLabel(restic.read(stored), labelOf({ ...saved, name: saved.app }, saved.volume));
     }
-    const options = { archive: read(), replaces: flags.replace === true, allowsForeign: flags.foreign === true };
-    const start = await transfer(io, 'Error restoring the volume: ', (signal) =>
-      restoreVolume({ client, report, signal }, app, name, options),
-    );
-    io.writeOut(`Restored the volume ${name}. ${start} starts the app.\n`);
+    const next = await transfer(io, 'Error restoring the volume: ', (signal) =>
+      restoreVolume({ client, report, signal }, app, name, { ...options, archive: read() }),
+    ).finally(() => reading.abort());
+    io.writeOut(`Restored the volume ${name}${origin}. ${next}\n`);
     return 0;
   },
 });

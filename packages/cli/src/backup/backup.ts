@@ -59,7 +59,7 @@ export const backup = defineCommand({
 const exitCodeOf = ({ missingUploads }: BackupSummary): number => (missingUploads.length === 0 ? 0 : 2);
 
 /** Decrypts and verifies an existing backup. */
-export async function openBackup(
+async function openBackup(
   file: string,
   passphraseFile: string | undefined,
   io: CliIo,

@@ -14,6 +14,11 @@ export const BACKUPS_GROUP: CommandGroup = {
       load: async () => (await import('./backups-enable.js')).backupsEnable,
     },
     {
+      name: 'backups list',
+      synopsis: 'list the backups in the repository',
+      load: async () => (await import('./list.js')).backupsList,
+    },
+    {
       name: 'backups run',
       synopsis: 'make a backup now, and wait for it',
       load: async () => (await import('./backups-run.js')).backupsRun,

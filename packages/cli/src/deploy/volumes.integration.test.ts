@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { writeFiles } from '@steppe/testing';
 import { gzipSync } from 'node:zlib';
-import { denied, refusal, Shop } from '../testing/shop.js';
+import { broken, denied, refusal, Shop } from '../testing/shop.js';
 
 const DATA = 'steppe-shop--data';
 const WITH_VOLUME = { volumes: { data: '/data' } };
@@ -91,6 +91,27 @@ test('the volume of a node that is down is given up only with -new-volumes, and 
   expect(await shop.run('deploy -new-volumes')).toMatchObject(refusal('may not give up the volume'));
   delete shop.intercept['*'];
   expect((await shop.succeed('deploy -new-volumes -detach')).changes).toEqual([`give up ${DATA}`, `create ${DATA}`]);
+});
+
+test('a restore replaces only the volume of a removed node, and nothing starts before it has filled that', async () => {
+  const shop = await Shop.deployed(WITH_VOLUME);
+  writeFiles(shop.directory, { 'data.tar.gz': gzipSync(Buffer.alloc(1_024)) });
+  const restore = 'app volume restore -new-volumes data data.tar.gz';
+  const heir = await shop.server.addNode();
+  heir.batch = 'running';
+  await shop.node.setStatus('down');
+  await shop.succeed('app stop');
+  await expectAllRefuse(shop, 'may return with newer data', [restore]);
+  await shop.api.put('/v1/node/{id}/evict', { id: shop.node.id });
+  await expectAllRefuse(shop, 'restore -new-volumes data', ['app volume restore data data.tar.gz']);
+  shop.intercept['PUT /v1/volume/host/create'] = broken;
+  expect((await shop.run(restore)).changes).toContain(`give up ${DATA}`);
+  delete shop.intercept['PUT /v1/volume/host/create'];
+  await expectAllRefuse(shop, 'no longer exists');
+  // Every command in a task of this fixture fails.
+  expect(await shop.run(restore)).toMatchObject({ code: 1, changes: expect.arrayContaining([`create ${DATA}`]) });
+  await expectAllRefuse(shop, 'is unfinished', [...STARTING, 'app volume save data new.tar.gz']);
+  expect((await shop.run(restore)).error).toContain('has ended with the code 3');
 });
 
 test('another volume of the same name is not taken for the recorded one', async () => {

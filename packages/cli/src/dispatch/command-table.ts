@@ -29,6 +29,7 @@ const NEWER_NAMES: ReadonlySet<string> = new Set([
   'backup',
   'backups disable',
   'backups enable',
+  'backups list',
   'backups run',
   'backups status',
   'connection export',

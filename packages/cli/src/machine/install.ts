@@ -2,6 +2,8 @@ import { BUILD } from '@steppe/agent-core';
 import { PROGRAMS_DIR } from '@steppe/setup/internal';
 import { formatBytes } from '@steppe/values/internal';
 import { randomUUID } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { Machine, Step } from './machines.js';
@@ -44,6 +46,13 @@ export function installationSteps(
   ];
 }
 
+/** Only backups need restic, so a machine that cannot get it is set up all the same. */
+export function resticStep(machine: Machine, io: CliIo): Step | false {
+  const { lacks } = machine.facts;
+  const run = (): Promise<void> => change(machine, 'install restic', ['try_package', APT_WAIT_SECONDS, 'restic'], io);
+  return lacks.has('restic') && !lacks.has('debian') && { text: 'install restic with apt-get, for backups', run };
+}
+
 /** Makes a version that of the machine's commands, and removes those before the previous one. */
 export function activationStep(machine: Machine, name: string, io: CliIo): Step {
   const { lacks, versions } = machine.facts;
@@ -55,10 +64,18 @@ export function activationStep(machine: Machine, name: string, io: CliIo): Step 
   };
 }
 
+interface SteppeCall {
+  readonly name: string;
+  readonly args: readonly string[];
+  readonly input?: string;
+  /** The file for `-restore`. */
+  readonly restoring?: { readonly file: string; readonly passphrase: string } | undefined;
+}
+
 /** Runs a command of an installed version. */
-export function runSteppe(
+export async function runSteppe(
   machine: Machine,
-  { name, args, input = '' }: { readonly name: string; readonly args: readonly string[]; readonly input?: string },
+  { name, args, input = '', restoring }: SteppeCall,
   io: CliIo,
 ): Promise<void> {
   // That command does not know of the programs that were installed for it.
@@ -67,8 +84,13 @@ export function runSteppe(
       'Nothing was changed, because',
       `Steppe is installed, but \`steppe ${args[0]}\` has changed nothing, because`,
     );
-  return change(machine, `finish \`steppe ${args[0]}\``, ['run_steppe', name, input, ...args], {
-    writeOut: (line) => io.writeOut(reword(String(line))),
+  const call =
+    restoring === undefined
+      ? ['run_steppe', name, input]
+      : ['run_restore', (await stat(restoring.file)).size, name, restoring.passphrase];
+  await machine.shell.run(`finish \`steppe ${args[0]}\``, script('install', [...call, ...args]), {
+    ...(restoring && { input: createReadStream(restoring.file) }),
+    onLine: (line) => io.writeOut(`  ${reword(line)}\n`),
   });
 }
 

@@ -1,10 +1,18 @@
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
 import { savedConnection } from '@steppe/setup';
-import { formatEndpoint, invalidSettings, refuseIfAny, settingsOf, type Endpoint } from '@steppe/setup/internal';
+import {
+  formatEndpoint,
+  INIT_FLAGS,
+  invalidSettings,
+  refuseIfAny,
+  settingsOf,
+  type Endpoint,
+} from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
+import { withClusterBackup, type FetchedBackup } from '../backups/fetch-cluster.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -17,7 +25,7 @@ import {
   sharesCa,
   warnOfMissingSandbox,
 } from './cluster.js';
-import { activationStep, installationSteps, runSteppe } from './install.js';
+import { activationStep, installationSteps, resticStep, runSteppe } from './install.js';
 import { afterFirstBoot, readFacts, systemPath } from './machine-facts.js';
 import { recordMachine, rememberDestination } from './machine-records.js';
 import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan, type Step } from './machines.js';
@@ -32,13 +40,17 @@ import {
   type Release,
 } from './own-release.js';
 import { findLackOfRoom, missingPackages, platformOf } from './requirements.js';
-import { chooseRoles, placeOf, ROLE_FLAGS, setupArguments, type RoleFlags, type Roles } from './roles.js';
+import { chooseRoles, placeOf, refuseFlags, ROLE_FLAGS, setupArguments, type RoleFlags, type Roles } from './roles.js';
 import { trialsOf } from './trials.js';
 import { planTunnel } from './tunnel.js';
 
 const FLAGS = {
   ...ROLE_FLAGS,
   ...SSH_FLAGS,
+  restore: INIT_FLAGS.restore,
+  repository: INIT_FLAGS.repository,
+  'passphrase-file': INIT_FLAGS['passphrase-file'],
+  replace: INIT_FLAGS.replace,
   'node-version': {
     kind: 'string',
     usage: 'version of Node.js, such as 24; default that of the nodes, or the newest with long-term support',
@@ -46,6 +58,8 @@ const FLAGS = {
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof FLAGS>;
+
+type Restoring = FetchedBackup & { readonly replaces: boolean };
 
 interface Addition {
   /** The facts of a copy have none of the agents that it has inherited. */
@@ -56,6 +70,7 @@ interface Addition {
   readonly client: ApiClient;
   /** Whether the client reaches the cluster only through the machine. */
   readonly isTunneled: boolean;
+  readonly restoring: Restoring | undefined;
   readonly io: CliIo;
 }
 
@@ -66,26 +81,38 @@ const MAX_SKEW_MS = 30_000;
 export const machineAdd = defineCommand({
   flags: FLAGS,
   takes: '<user@host>',
-  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. It first checks the machine, and tries the connections that it needs. Can be repeated.',
+  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. With -restore, it becomes the first server of the restored cluster. It first checks the machine, and tries the connections that it needs. Can be repeated.',
   hasOwnAdvice: true,
   run: async ({ flags, args, io }) => {
     const destination = requireArgument(args, '<user@host>');
     const [invalid] = invalidSettings(settingsOf(flags, { name: 'any', address: '127.0.0.1' }));
     if (invalid !== undefined) throw new UsageError(`${invalid.cause} ${invalid.remedy}`);
-    const tunnel = flags['new-cluster'] === true ? undefined : await planTunnel(io);
-    const options = [...(flags['ssh-option'] ?? []), ...(tunnel === undefined ? [] : [tunnel.option])];
-    return changeMachines([destination], { flags: { ...flags, 'ssh-option': options }, io }, async ([machine]) =>
-      planAddition(await afterFirstBoot(machine, io), flags, { io, toCluster: tunnel?.io ?? io }),
-    );
+    if (flags.restore === undefined) {
+      refuseFlags(flags, ['repository', 'passphrase-file', 'replace'], 'a restore, so it needs -restore');
+      return addMachine(destination, flags, io);
+    }
+    // The backup is read here, so that the machine needs neither restic nor the credentials of the repository.
+    return withClusterBackup(flags.restore, { flags, io }, (fetched) => {
+      const founding = { single: fetched.backup.keys.SingleServer, ...flags, 'new-cluster': true };
+      return addMachine(destination, founding, io, { ...fetched, replaces: flags.replace === true });
+    });
   },
 });
+
+async function addMachine(destination: string, flags: Flags, io: CliIo, restoring?: Restoring): Promise<number> {
+  const tunnel = flags['new-cluster'] === true ? undefined : await planTunnel(io);
+  const options = [...(flags['ssh-option'] ?? []), ...(tunnel === undefined ? [] : [tunnel.option])];
+  return changeMachines([destination], { flags: { ...flags, 'ssh-option': options }, io }, async ([machine]) =>
+    planAddition(await afterFirstBoot(machine, io), flags, { io, toCluster: tunnel?.io ?? io, restoring }),
+  );
+}
 
 const hasAgents = ({ facts }: Machine): boolean => (facts.server ?? facts.client) !== undefined;
 
 async function planAddition(
   found: Machine,
   flags: Flags,
-  { io, toCluster }: { readonly io: CliIo; readonly toCluster: CliIo },
+  { io, toCluster, restoring }: Pick<Addition, 'io' | 'restoring'> & { readonly toCluster: CliIo },
 ): Promise<Plan> {
   const isCopy = flags['new-machine'] === true && hasAgents(found);
   // The ports of a copy are held by the agents that `join` stops.
@@ -98,7 +125,7 @@ async function planAddition(
   const relation = sharesCa(facts, connectionOf(source).caCert) ? 'same' : 'other';
   const roles = chooseRoles(flags, facts, isConnected ? relation : 'none');
   const client = createCommandClient({ flags: {}, io: toCluster });
-  const asked = { machine, roles, flags, client, isTunneled: toCluster !== io, io };
+  const asked = { machine, roles, flags, client, isTunneled: toCluster !== io, restoring, io };
   const etcd = roles.isServer && facts.server === undefined && flags.single !== true;
   const packages = missingPackages(destination, facts, {
     etcd,
@@ -124,6 +151,7 @@ async function planAddition(
   const parts: Part[] = [];
   const plan = planOf(`On ${destination} (${facts.system}), this will:`, [
     ...installationSteps(machine, { packages, release, parts }, io),
+    resticStep(machine, io),
     activationStep(machine, name, io),
     ...(roles.isFirst ? foundingSteps : joiningSteps)(addition, name),
   ]);
@@ -192,15 +220,16 @@ function describeRoles({ isFirst, isServer, isClient }: Roles): string {
 }
 
 /** What `init` or `join` does with these flags. */
-function describeSetup(action: string, roles: Roles, { machine: { facts }, flags }: Addition): string {
+function describeSetup(action: string, roles: Roles, { machine: { facts }, flags, restoring }: Addition): string {
   const units = [
     roles.isServer && !facts.server && 'steppe',
     roles.isClient && !facts.client && 'steppe-worker',
   ].filter(Boolean);
   const address = flags.address === undefined ? '' : `, with the address ${flags.address}`;
   return [
-    `${units.length > 0 ? action : 'finish what is missing of its setup'}, as ${describeRoles(roles)}${address}`,
+    `${units.length > 0 || restoring ? action : 'finish what is missing of its setup'}, as ${describeRoles(roles)}${address}`,
     flags['new-machine'] === true && 'stop the agents that it has from another machine, and move their files aside',
+    restoring?.replaces && facts.server && "move its server's files aside, unless that has a leader",
     flags.bind !== undefined && `listen on ${flags.bind}`,
     flags['outer-address'] && `record its outer address ${flags['outer-address']}`,
     flags['close-ports'] === true &&
@@ -214,13 +243,19 @@ function describeSetup(action: string, roles: Roles, { machine: { facts }, flags
 }
 
 function foundingSteps(addition: Addition, name: string): readonly (Step | false)[] {
-  const { machine, roles, flags, isTunneled, io } = addition;
-  const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`];
+  const { machine, roles, flags, isTunneled, restoring, io } = addition;
+  const replace = restoring?.replaces === true ? ['-replace'] : [];
+  const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`, ...replace];
+  const action =
+    restoring === undefined
+      ? 'found a new cluster'
+      : `restore the cluster as it was at ${new Date(restoring.backup.createdMs).toISOString()}`;
   const saved = savedConnection(io.environment);
-  const isSaved = sharesCa(machine.facts, saved?.caCert) && saved?.token !== '';
+  // The connection to a lost cluster has its CA too.
+  const isSaved = restoring === undefined && sharesCa(machine.facts, saved?.caCert) && saved?.token !== '';
   const mayOpenWay = isTunneled && (flags['outer-address'] ?? flags.bind) !== undefined;
   return [
-    { text: describeSetup('found a new cluster', roles, addition), run: () => runSteppe(machine, { name, args }, io) },
+    { text: describeSetup(action, roles, addition), run: () => runSteppe(machine, { name, args, restoring }, io) },
     (!isSaved || mayOpenWay) && {
       text: 'save the connection on this workstation, with the management token',
       run: () => connectTo(machine, io),

@@ -23,6 +23,7 @@ import {
 import { addressesOf, agentsOf, isUp, readInventory, type RegionMachine } from './inventory.js';
 import { machineTable } from './machine-list.js';
 import { planOf, runPlan, SSH_FLAGS, withMachines, type Plan, type Step } from './machines.js';
+import { describeRecovery } from './recovery-commands.js';
 import { checkAccess, checkQuorum, listLosses, type Access } from './removal-rules.js';
 import { removalSteps } from './removal-steps.js';
 
@@ -153,6 +154,7 @@ async function planRemoval(
     for (const own of await readOwnDestinations(context))
       if (leadsTo(own, target) || own.given === machine?.destination) forgetMachine(own.given, io.environment);
     io.writeOut(`${(await describeRest(target, machine !== undefined, client)).join('\n')}\n`);
+    if (node !== undefined) io.writeOut(await describeRecovery(client, [node.id]).catch(() => ''));
   };
   return { text, apply };
 }

@@ -1,8 +1,10 @@
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
+import { BACKUPS_JOB } from '../backups/stored-secrets.js';
 import { isSameMachine, isUp, type RegionMachine, type Server } from './inventory.js';
 import type { Machine } from './machines.js';
+import { isPinnedTo } from './recovery-commands.js';
 
 /** A root shell on the machine, or why there is none. */
 export type Access = Machine | string;
@@ -47,18 +49,21 @@ export function checkQuorum(target: Server, inventory: readonly RegionMachine[])
 
 /** What cannot move to another node. Each text continues "The cluster loses". */
 export async function listLosses(client: ApiClient, nodeId: string): Promise<readonly string[]> {
-  const [created, node, ingress] = await Promise.all([
+  const [created, node, ingress, backups] = await Promise.all([
     client.get('/v1/volumes', { type: 'host', namespace: '*', node_id: nodeId }),
     unlessMissing(client.get('/v1/node/{id}', { id: nodeId })),
     unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
+    unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB)),
   ]);
   const configured = Object.entries(node?.HostVolumes ?? {}).filter(([, { ID }]) => !ID);
-  const hasIngress = ingress?.Stop === false && ingress.Constraints?.some(({ RTarget }) => RTarget === nodeId) === true;
   return [
     ...created.map(
       ({ Name, Namespace, HostPath }) => `the volume "${Name}" of the namespace "${Namespace}", in ${HostPath}`,
     ),
     ...configured.map(([name, { Path }]) => `the configured volume "${name}", in ${Path}`),
-    ...(hasIngress ? ['the ingress, and so all domains, until you run `steppe ingress enable -node=NODE`'] : []),
+    ...(isPinnedTo(ingress, [nodeId])
+      ? ['the ingress, and so all domains, until you run `steppe ingress enable -node=NODE`']
+      : []),
+    ...(isPinnedTo(backups, [nodeId]) ? ['its scheduled backups, until you run `steppe backups enable`'] : []),
   ];
 }

@@ -57,7 +57,9 @@ export function missingPackages(destination: string, facts: MachineFacts, uses: 
     ...(lacks.has('systemd') ? ['a running systemd'] : []),
   ];
   const all = [...unfit, ...(lacks.has('debian') ? missing.map(([name, , purpose]) => `${name}, ${purpose}`) : [])];
-  if (all.length === 0) return [...new Set([...facts.pendingPackages, ...missing.map(([, debian]) => debian)])];
+  // restic has a step of its own, which may fail.
+  const pending = facts.pendingPackages.filter((name) => name !== 'restic');
+  if (all.length === 0) return [...new Set([...pending, ...missing.map(([, debian]) => debian)])];
   const remedy =
     unfit.length > 0
       ? 'Install Node.js and Steppe there yourself, and run `steppe init`, `steppe join` or `steppe upgrade`.'

@@ -103,7 +103,7 @@ export const setupArguments = (flags: RoleFlags, role: 'server' | 'client'): rea
   ),
 ];
 
-function refuseFlags(flags: RoleFlags, names: readonly (keyof RoleFlags)[], purpose: string): void {
+export function refuseFlags<Flags>(flags: Flags, names: readonly (keyof Flags & string)[], purpose: string): void {
   const given = names.find((name) => flags[name] !== undefined);
   if (given !== undefined) throw new UsageError(`-${given} is for ${purpose}`);
 }

@@ -128,6 +128,21 @@ skipUnless(
     });
   });
 
+  test('go on without a package that is only wanted', () => {
+    programs({ 'stubs/dpkg': '', 'stubs/apt-get': 'exit 100' });
+    expect(run(['try_package', 0, 'restic'])).toEqual({ status: 0, output: expect.stringContaining('Going on') });
+    expect(list('p')).not.toContain('pending-packages');
+  });
+
+  test('give a restore its file and its passphrase, and keep neither after a failure', () => {
+    programs({ 'p/versions/a/run': 'echo "$1 $3"; cat "${2#-restore=}" -; exit 1' });
+    expect(run(['run_restore', 4, 'a', 'secret', 'init'], { input: Buffer.from('file and more') })).toEqual({
+      status: 1,
+      output: 'init -passphrase-file=/dev/stdin\nfilesecret\n',
+    });
+    expect(list('p')).toEqual(['lock', 'versions']);
+  });
+
   test('wait for cloud-init, even if it ends with errors', () => {
     const done = join(root, 'done');
     programs({

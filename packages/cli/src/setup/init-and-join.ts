@@ -30,10 +30,8 @@ export const init = defineCommand({
   takes: '',
   help: 'Sets up and starts the first server of a cluster with TLS and ACLs, and prints the commands that add other machines. Can be repeated. For an example job, see `steppe job init`.',
   run: async ({ flags, io }) => {
-    const { restore: file, 'passphrase-file': passphraseFile } = flags;
-    const backup =
-      file === undefined ? undefined : await (await import('../backup/backup.js')).openBackup(file, passphraseFile, io);
-    await initCluster(flags, hostOf(io), backup);
+    if (flags.restore === undefined) await initCluster(flags, hostOf(io));
+    else await (await import('./restore-cluster.js')).restoreCluster(flags.restore, { flags, io }, hostOf(io));
     return 0;
   },
 });

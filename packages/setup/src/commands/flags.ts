@@ -36,7 +36,15 @@ export const INIT_FLAGS = {
     value: 'duration',
     usage: "lifetime of the agents' certificates; default 2160h",
   },
-  restore: { kind: 'string', value: 'file', usage: 'restore the region from this file of `steppe backup`' },
+  restore: {
+    kind: 'string',
+    value: 'file',
+    usage: 'restore the region from this file of `steppe backup`; with -repository, latest or the ID of a backup',
+  },
+  repository: {
+    kind: 'string',
+    usage: 'with -restore, the restic repository of `steppe backups`, with its credentials in the environment',
+  },
   'passphrase-file': {
     kind: 'string',
     value: 'file',

@@ -15,7 +15,7 @@ import { layoutOf, type Layout } from '../plan/layout.js';
 import type { Backup } from '../restore/backup.js';
 import { prepareRestore } from '../restore/prepare-restore.js';
 import { restoreBackup } from '../restore/restore-backup.js';
-import { returnAdvice } from '../restore/return-advice.js';
+import { returnAdvice, type RecoveryAdvisor } from '../restore/return-advice.js';
 import { repeatLostBootstrap } from '../steps/acl-bootstrap.js';
 import { foundRegion } from '../steps/found-region.js';
 import { ownApi, type Installation } from '../steps/installation.js';
@@ -26,7 +26,12 @@ import type { InitFlags } from './flags.js';
 const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 
 /** `steppe init`. @param backup - the content of `-restore`. @throws SETUP_REFUSED, SETUP_FAILED */
-export async function initCluster(given: InitFlags, host: SetupHost, backup?: Backup): Promise<void> {
+export async function initCluster(
+  given: InitFlags,
+  host: SetupHost,
+  backup?: Backup,
+  advise?: RecoveryAdvisor,
+): Promise<void> {
   // A client on this machine may have another CA than the backup, so it must join again.
   const hasClient = backup !== undefined && isPresent(layoutOf('client', given.dir, host).record);
   const flags = { ...given, client: given.client ?? hasClient };
@@ -63,8 +68,11 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
+    const situation = { serverName: installation.settings.name, isRemote: isRemote(host), advise };
+    const advice = backup && pending !== undefined ? `${await returnAdvice(administration, situation)}\n` : '';
     if (isRemote(host)) {
       if (pending !== undefined) finishFounding(layout);
+      if (advice !== '') host.print(advice);
       return;
     }
     if (pending === undefined) {
@@ -72,7 +80,6 @@ export async function initCluster(given: InitFlags, host: SetupHost, backup?: Ba
       host.print(`\nTo add a machine, run \`steppe join-token create ${roles}.`);
     } else {
       const commands = await joinCommands(installation, administration, flags);
-      const advice = backup ? `${await returnAdvice(administration)}\n` : '';
       // Last, so that an interrupted run is finished with the same output.
       finishFounding(layout);
       host.print(`${commands}\n${advice}${backupAdvice(installation)}`);

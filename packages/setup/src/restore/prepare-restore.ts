@@ -68,9 +68,9 @@ export async function prepareRestore(
 function checkPlainInit(layout: Layout, flags: InitFlags): readonly Problem[] {
   if (isPresent(layout.pendingRestore))
     return [
-      { cause: 'The restore of a backup is unfinished.', remedy: 'Repeat `steppe init -restore` with that file.' },
+      { cause: 'The restore of a backup is unfinished.', remedy: 'Repeat `steppe init -restore` with that backup.' },
     ];
-  return (['replace', 'passphrase-file'] as const)
+  return (['replace', 'passphrase-file', 'repository'] as const)
     .filter((flag) => flags[flag] !== undefined)
     .map((flag) => ({ cause: `-${flag} is only for a restore.`, remedy: 'Name a backup with -restore.' }));
 }

@@ -9,35 +9,53 @@ const MAX_NODES = 20;
 const NODES = v.array(v.object({ ID: v.string(), Name: v.string() }));
 type Client = v.InferOutput<typeof NODES>[number];
 
-const GENERAL = `
-Run the same commands on the region's other machines to bring them back.
+const GENERAL = `the region's other machines to bring them back.
 Stop old servers first, if any still run. Changes since the backup are lost, so repeat evictions and deletions of tokens.`;
 
+/** Describes how to bring back what was on the nodes with these IDs. */
+export type RecoveryAdvisor = (administration: Administration, nodeIds: readonly string[]) => Promise<string>;
+
 /** What the operator must do after a restore. It follows the commands that add machines. */
-export async function returnAdvice({ api, token }: Administration): Promise<string> {
+export async function returnAdvice(
+  administration: Administration,
+  { serverName, isRemote, advise }: { serverName: string; isRemote: boolean; advise: RecoveryAdvisor | undefined },
+): Promise<string> {
+  const { api, token } = administration;
   const query = new URLSearchParams({ filter: 'Status != "down"', per_page: `${MAX_NODES}` });
   const reply = await callAgent(api, `/v1/nodes?${query.toString()}`, { token }).catch(() => undefined);
   const nodes = tryDecodeJson(NODES, reply?.body ?? '');
   const statuses = await Promise.all((nodes ?? []).map(({ ID }) => fetchJoinStatus(api, ID)));
   const absent = (nodes ?? []).filter((_, at) => statuses[at]?.problem !== '');
   const isComplete = nodes !== undefined && reply?.headers?.['x-nomad-nexttoken'] === undefined;
-  return isComplete && absent.length === 0 ? GENERAL : `${GENERAL}\n${clientSteps(absent, isComplete)}`;
+  const general = `\n${isRemote ? 'Run `steppe machine add` for' : 'Run the same commands on'} ${GENERAL}`;
+  if (isComplete && absent.length === 0) return general;
+  const connected = (nodes ?? []).filter((node) => !absent.includes(node)).map(({ Name }) => Name);
+  const ids = absent.map(({ ID }) => ID);
+  const recovery = (await advise?.(administration, ids).catch(() => '')) ?? '';
+  return `${general}\n${clientSteps(absent, isComplete, { serverName, connected })}\n${recovery}`.trimEnd();
 }
 
 /** The servers cannot tell a lost client from one that has not been given their new address yet, so they wait for both. */
-export function clientSteps(absent: readonly Client[], isComplete: boolean): string {
+export function clientSteps(
+  absent: readonly Client[],
+  isComplete: boolean,
+  { serverName, connected }: { readonly serverName: string; readonly connected: readonly string[] },
+): string {
   const names = absent.map(({ Name }) => printable(Name));
   // Nodes choose their names, so a name may be ambiguous, or look like a flag.
   const removals = absent.map(({ ID }, at) => {
     const name = names[at] ?? '';
-    const isClear = isComplete && /^\w[\w.-]*$/.test(name) && names.indexOf(name) === names.lastIndexOf(name);
+    // The new machine often has the name of the one that it replaces.
+    if (connected.includes(name)) return `steppe machine remove ${shellWord(printable(ID))}`;
+    const isClear =
+      isComplete && name !== serverName && /^\w[\w.-]*$/.test(name) && names.indexOf(name) === names.lastIndexOf(name);
     return isClear ? `steppe machine remove ${name}` : `steppe node evict ${shellWord(printable(ID))}`;
   });
   const others = isComplete ? [] : ['steppe node evict ID, for others that `steppe node status` lists'];
   return `
 ${names.length > 0 ? `These clients have not connected yet: ${names.join(', ')}.` : 'Some clients may not have connected yet.'}
 For 5 minutes (failover_heartbeat_ttl) they count as ready, and requests for their instances may hang. Then their tasks are replaced.
-  - If a machine still exists, run the command for clients on it. It keeps its volumes, and its tasks if it is back in time.
+  - If a machine still exists, let it join again. It keeps its volumes, and its tasks if it is back in time.
   - If it is lost for good, remove it, so that its tasks are replaced at once. It cannot return with its volumes then:
 ${[...removals, ...others].map((command) => `      ${command}`).join('\n')}`;
 }

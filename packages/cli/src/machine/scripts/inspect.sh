@@ -6,7 +6,7 @@ fact() { echo "$1 $(base64 | tr -d '\n')"; }
 is_booting() { timeout 20 cloud-init status 2>/dev/null | grep -q '^status: running'; }
 
 list_lacks() {
-  for name in tar gzip flock useradd etcd ip nft mount pivot_root node; do command -v $name >/dev/null || echo $name; done
+  for name in tar gzip flock useradd etcd ip nft mount pivot_root node restic; do command -v $name >/dev/null || echo $name; done
   for name in libstdc++.so.6 libatomic.so.1; do ldconfig -p | grep -qF $name || echo $name; done
   [ -x /bin/kill ] || echo /bin/kill
   [ -e /etc/ssl/certs/ca-certificates.crt ] || [ -d /etc/pki ] || echo ca-certificates

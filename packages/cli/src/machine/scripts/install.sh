@@ -52,6 +52,13 @@ install_packages() {
   rm pending-packages
 }
 
+# SECONDS PACKAGE. A failure only warns, and leaves nothing pending.
+try_package() {
+  (install_packages "$@") >/dev/null && return
+  rm -f "$PROGRAMS/pending-packages"
+  echo "Warning: $2 could not be installed; see $PROGRAMS/apt.log. Going on without it."
+}
+
 mask_etcd() { systemctl mask etcd.service >/dev/null 2>&1; }
 
 # The task supervisor and tasks outlive an agent, and keep its version. A rename first, so that no half of one remains.
@@ -133,6 +140,15 @@ run_steppe() {
   shift 2
   cd /
   printf '%s\n' "$input" | "$program" "$@" 9>&-
+}
+
+# SIZE VERSION PASSPHRASE ARGUMENT... Reads exactly SIZE bytes of a backup, which is encrypted.
+run_restore() {
+  backup=$(mktemp "$PROGRAMS/staged.XXXXXX")
+  trap 'rm -f "$backup"' EXIT
+  head -c "$1" >"$backup"
+  shift
+  run_steppe "$@" -restore="$backup" -passphrase-file=/dev/stdin
 }
 
 "$@"

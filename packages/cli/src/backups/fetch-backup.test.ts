@@ -1,0 +1,17 @@
+import { expect, test } from '@jest/globals';
+import { chooseBackup } from './fetch-backup.js';
+
+const ALL = [
+  { id: 'aa11', file: 'a', host: 'one' },
+  { id: 'aa22', file: 'a', host: 'one' },
+  { id: 'bb11', file: 'b', host: 'one' },
+  { id: 'cc11', file: 'b', host: 'two' },
+].map((each, timeMs) => ({ ...each, timeMs, bytes: 1 }));
+
+test('a backup is chosen only if the choice is clear', () => {
+  expect(['latest', 'aa1', 'cc'].map((wanted) => chooseBackup(ALL, wanted, 'a').id)).toEqual(['aa22', 'aa11', 'cc11']);
+  expect(() => chooseBackup(ALL, 'latest', 'b')).toThrow('Several regions');
+  expect(() => chooseBackup(ALL, 'aa', 'a')).toThrow('Several backups');
+  expect(() => chooseBackup(ALL, 'latest', 'c')).toThrow('has no backup of c');
+  expect(() => chooseBackup(ALL, '', 'a')).toThrow('has no backup');
+});

@@ -1,0 +1,69 @@
+import type { ApiClient } from '@steppe/api';
+import { statusOf } from '@steppe/api/internal';
+import { encodeTimestamp } from '@steppe/domain';
+import { INIT_FLAGS } from '@steppe/setup/internal';
+import type { FlagTable, FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { readPassphrase } from '../backup/passphrase.js';
+import { formatAge, formatTime } from '../format/time.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { UsageError } from '../shared/command.js';
+import { checkRepository, CLUSTER_FILE, parseVolumeFile, variablesIn, type Repository } from './repository.js';
+import type { StoredBackup } from './restic.js';
+import { readStoredSecrets } from './stored-secrets.js';
+
+export const REPOSITORY_FLAGS = {
+  repository: {
+    kind: 'string',
+    usage: 'restic repository, with its credentials in the environment; default that of `steppe backups enable`',
+  },
+  'passphrase-file': INIT_FLAGS['passphrase-file'],
+} as const satisfies FlagTable;
+
+type Flags = FlagValues<typeof REPOSITORY_FLAGS>;
+
+export const SHORT_ID = 8;
+
+/** The repository at an address, with the secrets that the user has given. */
+export async function repositoryAt(url: string, flags: Flags, io: CliIo): Promise<Repository> {
+  const credentials = variablesIn(io.environment);
+  checkRepository({ url, credentials });
+  return { url, credentials, passphrase: await readPassphrase(flags['passphrase-file'], io, 'decrypt') };
+}
+
+/** That of `-repository`, or else that of the cluster. */
+export async function findRepository(flags: Flags, io: CliIo, connect: () => ApiClient): Promise<Repository> {
+  if (flags.repository !== undefined) return repositoryAt(flags.repository, flags, io);
+  if (flags['passphrase-file'] !== undefined) throw new UsageError('-passphrase-file needs -repository');
+  const stored = await readStoredSecrets(connect()).catch((cause: unknown) => {
+    if (statusOf(cause) !== 403) throw cause;
+    throw new Error("Only a management token can use the cluster's repository. Pass one, or -repository", { cause });
+  });
+  if (stored === undefined) throw new Error('The cluster has no scheduled backups. Name a repository with -repository');
+  return stored.repository;
+}
+
+export function describeFile(file: string): string {
+  const name = parseVolumeFile(file);
+  if (name !== undefined) return oneLine(`the volume ${name.namespace}/${name.app}/${name.volume}`);
+  return file === CLUSTER_FILE ? 'the cluster' : oneLine(file);
+}
+
+export function describeBackup({ id, file, timeMs }: StoredBackup): string {
+  const time = encodeTimestamp(timeMs);
+  return `the backup ${id.slice(0, SHORT_ID)} of ${describeFile(file)}, made at ${formatTime(time)} (${formatAge(time, Date.now())})`;
+}
+
+/** @param wanted - the beginning of an ID, which may be that of another file, or `latest` for the newest of `file` */
+export function chooseBackup(all: readonly StoredBackup[], wanted: string, file: string): StoredBackup {
+  const isLatest = wanted === 'latest';
+  const matches = all.filter((each) => (isLatest ? each.file === file : wanted !== '' && each.id.startsWith(wanted)));
+  const newest = matches.at(-1);
+  const advice = '`steppe backups list` shows the IDs';
+  if (newest === undefined)
+    throw new Error(`The repository has no backup ${isLatest ? `of ${describeFile(file)}` : `"${wanted}"`}; ${advice}`);
+  if (!isLatest && matches.length > 1) throw new Error(`Several backups have an ID that begins with "${wanted}"`);
+  if (matches.some(({ host }) => host !== newest.host))
+    throw new Error(`Several regions have stored ${describeFile(file)} in the repository, so name a backup; ${advice}`);
+  return newest;
+}

@@ -1,0 +1,54 @@
+import type { Backup, INIT_FLAGS } from '@steppe/setup/internal';
+import { replaceFile } from '@steppe/runtime/internal';
+import type { FlagValues } from '@steppe/values';
+import { withErrorPrefix } from '@steppe/values/internal';
+import { existsSync } from 'node:fs';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { readPassphrase } from '../backup/passphrase.js';
+import { readBackup } from '../backup/verify-backup.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { UsageError } from '../shared/command.js';
+import { chooseBackup, describeBackup, describeFile, repositoryAt } from './fetch-backup.js';
+import { CLUSTER_FILE } from './repository.js';
+import { Restic } from './restic.js';
+
+/** A verified file of `steppe backup` on this machine. */
+export interface FetchedBackup {
+  readonly backup: Backup;
+  readonly file: string;
+  readonly passphrase: string;
+}
+
+type Flags = Pick<FlagValues<typeof INIT_FLAGS>, 'repository' | 'passphrase-file'>;
+
+/** Finds what `-restore` names. A download, which stays encrypted, is deleted when `use` has ended. */
+export async function withClusterBackup<T>(
+  wanted: string,
+  { flags, io }: { readonly flags: Flags; readonly io: CliIo },
+  use: (fetched: FetchedBackup) => Promise<T>,
+): Promise<T> {
+  const open = async (file: string, passphrase: string): Promise<T> => {
+    const backup = await withErrorPrefix(`${wanted} cannot be restored: `, () => readBackup(file, passphrase));
+    return use({ backup, file, passphrase });
+  };
+  if (flags.repository === undefined) {
+    if (wanted === 'latest' && !existsSync(wanted)) throw new UsageError('-restore=latest needs -repository');
+    return open(wanted, await readPassphrase(flags['passphrase-file'], io, 'decrypt'));
+  }
+  const repository = await repositoryAt(flags.repository, flags, io);
+  const restic = await Restic.open(repository, { environment: io.environment });
+  const stored = chooseBackup(await restic.list(), wanted, CLUSTER_FILE);
+  if (stored.file !== CLUSTER_FILE)
+    throw new Error(`${wanted} is a backup of ${describeFile(stored.file)}, and not of the cluster`);
+  io.writeOut(`Reading ${describeBackup(stored)}.\n`);
+  const directory = await mkdtemp(join(tmpdir(), 'steppe-restore-'));
+  try {
+    const file = join(directory, CLUSTER_FILE);
+    await withErrorPrefix('Error reading the backup: ', () => replaceFile(file, restic.read(stored)));
+    return await open(file, repository.passphrase);
+  } finally {
+    await rm(directory, { recursive: true, force: true });
+  }
+}

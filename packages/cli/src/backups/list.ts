@@ -1,0 +1,40 @@
+import { encodeTimestamp } from '@steppe/domain';
+import { formatBytes, oneLine } from '@steppe/values/internal';
+import { formatTable } from '../format/columns.js';
+import { formatTime } from '../format/time.js';
+import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
+import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
+import { describeFile, findRepository, REPOSITORY_FLAGS, SHORT_ID } from './fetch-backup.js';
+import { parseVolumeFile } from './repository.js';
+import { Restic, type StoredBackup } from './restic.js';
+
+export const backupsList = defineCommand({
+  flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS, ...REPOSITORY_FLAGS },
+  takes: '',
+  help: 'Lists the complete backups of the cluster and of volumes, oldest first. Needs restic on this machine, and either a management token, or -repository and no cluster.',
+  run: async ({ flags, io }) => {
+    const repository = await findRepository(flags, io, () => createCommandClient({ flags, io }));
+    const all = await (await Restic.open(repository, { environment: io.environment })).list();
+    io.writeOut(formatted(flags, all.map(encodeBackup)) ?? `${all.length === 0 ? 'No backups' : tableOf(all)}\n`);
+    return 0;
+  },
+});
+
+function encodeBackup({ id, file, host, timeMs, bytes }: StoredBackup): object {
+  const name = parseVolumeFile(file);
+  const { namespace: Namespace = '', app: App = '', volume: Volume = '' } = name ?? {};
+  const Kind = name === undefined ? 'cluster' : 'volume';
+  return { ID: id, Time: encodeTimestamp(timeMs), Kind, Namespace, App, Volume, Size: bytes, RegionID: host };
+}
+
+const tableOf = (all: readonly StoredBackup[]): string =>
+  formatTable(
+    ['ID', 'Time', 'Content', 'Size', 'Region ID'],
+    all.map(({ id, file, host, timeMs, bytes }) => [
+      id.slice(0, SHORT_ID),
+      formatTime(encodeTimestamp(timeMs)),
+      describeFile(file).replace(/^the /, ''),
+      formatBytes(bytes),
+      oneLine(host.slice(0, SHORT_ID)),
+    ]),
+  );
