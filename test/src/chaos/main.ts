@@ -77,7 +77,7 @@ async function watchBystander(): Promise<never> {
   const [rounds = 1, first = 1] = positionals.map(Number);
   const reason = whyNoIngress();
   if (reason !== undefined) refuse(`The bystander test cannot run: ${reason}.`);
-  const known = Object.keys({ ...ACTS, ...MISHAPS });
+  const known = [...Object.keys({ ...ACTS, ...MISHAPS }), 'needs-person'];
   const unknown = values.fault?.find((name) => !known.includes(name));
   if (unknown !== undefined) refuse(`There is no fault "${unknown}". Choose from ${known.join(', ')}.`);
   const seeds = Array.from({ length: rounds }, (_, n) => first + n);
@@ -85,7 +85,8 @@ async function watchBystander(): Promise<never> {
     acts: values.fault.filter((name): name is ActName => name in ACTS),
     mishaps: values.fault.filter((name): name is MishapName => name in MISHAPS),
   };
-  const harms = await runBystander({ seeds, ...chosen }, tell);
+  const hasFaults = values.fault?.includes('needs-person') ?? true;
+  const harms = await runBystander({ seeds, hasFaults, ...chosen }, tell);
   for (const harm of harms) console.error(harm);
   if (harms.length === 0) console.log(`The bystander came to no harm in ${rounds} rounds.`);
   process.exit(harms.length === 0 ? 0 : 1);

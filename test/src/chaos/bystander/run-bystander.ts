@@ -5,6 +5,8 @@ import assert from 'node:assert/strict';
 import { ADDRESSES } from '../../docs/page-reader.js';
 import { ACME_FLAGS, IngressCluster, ROOTS } from '../../ingress/ingress-cluster.js';
 import { seconds } from '../run-chaos.js';
+import { sufferFaults } from './faults.js';
+import { Lookout } from './lookout.js';
 import { MISHAPS, WatchedApp, type MishapName } from './mishaps.js';
 import { ACTS, DOMAIN, drawActs, HUGE_FILE, thiefJob, type ActName } from './rival-acts.js';
 import { taggedJob, Team } from './team.js';
@@ -16,6 +18,8 @@ export interface BystanderSettings {
   readonly acts?: readonly ActName[];
   /** They follow the acts of each round, in seeded order. Default: all. */
   readonly mishaps?: readonly MishapName[];
+  /** Whether the run ends with the faults that need a person. */
+  readonly hasFaults?: boolean;
 }
 
 const ACTS_PER_SEED = 8;
@@ -30,14 +34,20 @@ export async function runBystander(
 ): Promise<readonly string[]> {
   const run = new BystanderRun(tell);
   try {
-    const { seeds, acts, mishaps = Object.keys(MISHAPS) as MishapName[] } = settings;
+    const { seeds, acts, mishaps = Object.keys(MISHAPS) as MishapName[], hasFaults = false } = settings;
     await run.start(seeds.length);
-    if (mishaps.length > 0) await run.cluster.joinClient('client-2');
+    if (mishaps.length > 0 || hasFaults) {
+      // So the watcher runs on a node that no mishap befalls.
+      await run.lookout.start();
+      await run.cluster.joinClient('client-2');
+    }
     for (const seed of seeds) {
       if (run.harms.length === 0 && acts?.length !== 0) await run.playRound(seed, acts);
       await run.playMishaps(seed, mishaps);
     }
+    if (mishaps.length > 0) await run.requireSilence(mishaps);
     if (run.harms.length === 0 && acts?.length !== 0) await run.restartProxy();
+    if (hasFaults) await run.playFaults();
     return run.harms;
   } finally {
     await run.cluster.hosts.remove();
@@ -46,6 +56,7 @@ export async function runBystander(
 
 class BystanderRun {
   readonly cluster = new IngressCluster();
+  readonly lookout = new Lookout(this.cluster);
   readonly harms: string[] = [];
   readonly #shop = new Team('shop', this.cluster);
   readonly #rival = new Team('rival', this.cluster);
@@ -122,6 +133,21 @@ class BystanderRun {
       await this.#step(`seed ${seed}: ${name}`, () =>
         app.suffer(name, (work) => cluster.countAnswers(`https://${DOMAIN}`, work, { ca: ROOTS })),
       );
+  }
+
+  /** The other team's jobs may be told, and the app if its instances were unwell, which can last long enough. */
+  async requireSilence(mishaps: readonly MishapName[]): Promise<void> {
+    const wasUnwell = mishaps.some((name) => name !== 'drain' && name !== 'reboot');
+    const isExcused = (line: string): boolean =>
+      line.includes('rival') || (wasUnwell && line.endsWith(' shop in shop'));
+    await this.#step('notifications', async () => {
+      assert.ok((await this.lookout.settle()).every(isExcused), `the team was told:\n${this.lookout.text}`);
+    });
+  }
+
+  playFaults(): Promise<void> {
+    const scene = { cluster: this.cluster, team: this.#shop };
+    return this.#step('faults that need a person', () => sufferFaults(scene, this.lookout));
   }
 
   /** Requests fail meanwhile, so this comes after the rounds. */

@@ -42,6 +42,6 @@ const summary = (owner: string, [first, ...others]: readonly [Sighted, ...Sighte
   severity: [first, ...others].some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
   holdMs: others.reduce((least, { holdMs }) => Math.min(least, holdMs), first.holdMs),
   subject: `more findings of ${owner}`,
-  cause: `There are too many to follow one by one: ${first.subject}, and ${others.length} more`,
+  cause: `There are too many to follow one by one. These are ${others.length + 1}, such as ${first.subject}`,
   remedy: '`steppe doctor -json` lists all.',
 });

@@ -38,7 +38,7 @@ const HOLDS: Readonly<Record<string, number>> = {
 const WORK_IN_PROGRESS = new Set(['jobs.deploying', 'nodes.draining']);
 /** One fault moves between the checks of a family. */
 const FAMILIES = [
-  /^jobs\.(?:volumes|failing|blocked|degraded|deploying|releases)$/,
+  /^jobs\.(?:volumes|failing|blocked|degraded|deploying|app-status)$/,
   /^nodes\.(?:unheard|down)$/,
   /^region\.(?:connection|leader)$/,
 ] as const;
@@ -76,7 +76,7 @@ export function sight(look: Look, skipped: ReadonlySet<string>): Sighting & { re
   const outcomes = [
     // The region's own checks tell whether the watcher sees it, so they cannot be skipped.
     ...runChecks(look, new Set([...skipped].filter((check) => familyOf(check) !== SIGHT))),
-    { id: 'jobs.releases', outcomes: apps.flatMap((app) => appFindings(app, rows)) },
+    { id: 'jobs.app-status', outcomes: apps.flatMap((app) => appFindings(app, rows)) },
   ].flatMap(({ id, outcomes: some }) => some.map((outcome) => ({ ...outcome, check: id })));
   const gaps = outcomes.filter((outcome) => 'reason' in outcome);
   const found = outcomes.filter((outcome) => 'severity' in outcome);
@@ -93,8 +93,7 @@ export function sight(look: Look, skipped: ReadonlySet<string>): Sighting & { re
     findings: groups([...(outage ? [outage] : []), ...findings], ({ id }) => id).map(
       (group) => group.find(({ severity }) => severity === 'critical') ?? group[0],
     ),
-    hides: (entry) =>
-      familyOf(entry.check) !== SIGHT && (outage !== undefined || skipped.has(entry.check) || hides(entry)),
+    hides: (entry) => familyOf(entry.check) !== SIGHT && (outage !== undefined || hides(entry)),
   };
 }
 
@@ -144,7 +143,7 @@ function describer(
     const [app, domain] = [apps.get(subject), domains.get(subject)];
     const isOfRelease = app && row && (row.DeploymentID !== '' || app.Releases[0]?.Outcome === 'failed');
     const part = finding.part ?? (isOfRelease ? RELEASE : WITH_SEPARATE_KINDS.has(check) ? kind : '');
-    const isEvent = row?.Status === 'failing' && row.ChildID !== '' && row.AllocID !== '';
+    const isEvent = row?.Status === 'failing' && row.Periodic && row.AllocID !== '';
     const validity = domain && region.domains?.certificates[domain.Name]?.validity;
     const isExpected =
       (family === NODE && plannedSubjects.has(subject)) ||
@@ -184,7 +183,7 @@ function hider(
     ...(region.domains?.Address === ''
       ? region.domains.Domains.map(({ Name }) => keyOf('jobs.domains', `domain ${Name}`))
       : []),
-    ...(region.domains?.Address === '' ? [keyOf('jobs.traefik')] : []),
+    ...(region.domains?.Namespaces?.length && !region.domains.traefik ? [keyOf('jobs.traefik')] : []),
     // The agents that were not asked, or have not answered.
     ...[
       ...(valueOf(region.nodes) ?? []).filter((node) => !isConnected(node)).map(nodeSubject),

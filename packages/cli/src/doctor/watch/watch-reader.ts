@@ -2,7 +2,7 @@ import type { ApiClient, App } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { askCertificate, certificateProblem, readIngress, type DomainFacts } from '@steppe/apps/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import { INGRESS_JOB, isIngress } from '@steppe/domain/internal';
 import { json } from 'node:stream/consumers';
 import { expiryFindings } from '../checks/expiry-findings.js';
 import { readDiagnostics, type AgentTarget } from '../facts/agent-facts.js';
@@ -25,6 +25,7 @@ export class Memory {
   readonly certificates: Map<string, Kept<Certificate>> = new Map();
   apps?: Kept<Read<'apps'>>;
   ingress?: Kept<DomainFacts | undefined>;
+  ingressSubmitted?: number | undefined;
   /** The index of the stored certificates, and when it was first seen. */
   stored?: Kept<string | null | undefined>;
   failedRuns?: ReadonlySet<string>;
@@ -63,10 +64,13 @@ export class WatchReader extends RegionReader {
     this.health = rows.value
       .filter(({ ParentID }) => ParentID === '')
       .map((job) => {
-        const run = runs.get(keyOf(job, job.ID));
-        const row = run === undefined ? job : { ...run, ID: job.ID, ParentID: '', ChildID: run.ID };
+        const run = job.Periodic ? runs.get(keyOf(job, job.ID)) : undefined;
+        const row = run === undefined ? job : { ...run, ID: job.ID, ParentID: '', ChildID: run.ID, Periodic: true };
         return row.Status === 'healthy' ? row : { ...row, Reason: safeReason(row) };
       });
+    const submitted = this.health.find(({ Namespace, ID }) => isIngress(Namespace, ID))?.SubmitTime;
+    if (submitted !== (this.#last.ingressSubmitted ?? submitted)) delete this.#last.ingress;
+    this.#last.ingressSubmitted = submitted;
     return { value: unhealthyIn(this.health) };
   }
 
