@@ -99,8 +99,8 @@ skipUnless(
   });
 
   test('repeat nothing after restarts, and give a receiver that was down what holds', async () => {
-    await reader.on('server-1', 'systemctl restart steppe');
-    await reader.on('client-1', 'systemctl restart steppe-worker');
+    // A unit takes over from the agent in the background.
+    await cluster.steppe('start -systemd', 'server-1 and client-1');
     await reader.on('workstation', `steppe job restart -yes -reschedule ${OWN} steppe-notifications`);
     await reader.on('client-1', 'kill $(cat /run/ntfy.id)');
     await cluster.steppe('job periodic force -detach shop/cron-sums');

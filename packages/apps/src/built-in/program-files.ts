@@ -21,7 +21,9 @@ export function listProgram(location: ProgramLocation): ProgramFiles {
   if (file.endsWith('.mjs'))
     return { ...listTree(dirname(file), (each) => each !== file), module: relativeName(dirname(file), file) };
   // Outside of a bundle, it needs its package and those that it depends on.
-  const own = readPackage(file.slice(0, file.lastIndexOf(`${sep}dist${sep}`)));
+  const own = readPackage(
+    file.slice(0, Math.max(...['dist', 'src'].map((name) => file.lastIndexOf(sep + name + sep)))),
+  );
   // In a checkout, the API client has a link to the part of the runtime that its tarball includes.
   const runtime = findPackage(
     '@steppe/runtime',
