@@ -53,10 +53,13 @@ export const RECORDS_QUERY = {
 export const listRecords = async (client: ApiClient): Promise<BackupRecords> =>
   recordsIn(await client.get('/v1/jobs', RECORDS_QUERY));
 
+/** A run that has begun, and has recorded no end, cannot be merely late. */
+const slackOf = ({ lockedSinceMs }: BackupRecord): number => (lockedSinceMs === undefined ? LAUNCH_SLACK_MS : 0);
+
 /** A run makes its result due when it begins. If it is killed, that shows as soon as it no longer runs. */
 export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): BackupProblem | undefined {
   const isRunning = runs.some(({ Status }) => Status === 'running');
-  return region && judgeBackup(region, nowMs, isRunning ? Infinity : LAUNCH_SLACK_MS);
+  return region && judgeBackup(region, nowMs, isRunning ? Infinity : slackOf(region));
 }
 
 /** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */
