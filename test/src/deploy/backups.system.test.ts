@@ -45,10 +45,10 @@ skipUnless(
   afterAll(() => cluster.hosts.remove());
 
   test('a node without restic is refused, and nothing is left', async () => {
-    await cluster.reader.on('server-1', 'mount --bind /dev/null /usr/bin/restic');
+    await cluster.reader.on('server-1', `mkdir /run/hidden; mknod /run/hidden/restic c 0 0; mount -t overlay -o ro,lowerdir=/run/hidden:/usr/bin overlay /usr/bin`);
     const output = await refused(`${SECRETS} steppe backups enable ${REPOSITORY}`);
-    await cluster.reader.on('server-1', 'umount /usr/bin/restic');
-    expect(output).toMatch(/Nothing was changed.*restic/);
+    await cluster.reader.on('server-1', 'umount -l /usr/bin');
+    expect(output).toMatch(/Nothing was changed.*apt-get install restic/);
     expect(await countTokens()).toBe('0\n');
     expect(await run('steppe var list -namespace=steppe.backups')).not.toContain('nomad/jobs');
   });

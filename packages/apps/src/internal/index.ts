@@ -74,6 +74,7 @@ export {
   updateBackupRecord,
 } from '../status/backup-record.js';
 export type { BackupProblem, BackupRecord } from '../status/backup-record.js';
+export { listHelper } from '../uploads/helper-files.js';
 export { backUpVolumes, saveVolume } from '../volumes/save-volumes.js';
 export { compressWithLabel } from '../volumes/archive-label.js';
 export { labelOf, restoreVolume } from '../volumes/volume-archive.js';

@@ -1,5 +1,6 @@
 import {
   ensureNamespace,
+  listHelper,
   listProgram,
   readBackupRecord,
   requireRoom,
@@ -71,7 +72,7 @@ export const backupsEnable = defineCommand({
     const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
 
     await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`');
-    const program = await sendProgram(client, listProgram(PROGRAM));
+    const program = await sendProgram(client, listJobProgram());
     await requireRoom(client, trialJob(settings, program));
     const isValid = stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
     const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
@@ -99,6 +100,12 @@ export const backupsEnable = defineCommand({
     return runNow(session);
   },
 });
+
+/** The job runs the helper of apps to read their volumes. Outside of a bundle, that is among its dependencies. */
+function listJobProgram(): ReturnType<typeof listProgram> {
+  const [own, helper] = [listProgram(PROGRAM), listHelper()];
+  return own.module.endsWith('.mjs') ? { ...own, entries: [...helper.entries, ...own.entries] } : own;
+}
 
 function settingsFor(flags: Flags, earlier: typeof DEFAULTS): typeof DEFAULTS {
   const settings = {
