@@ -77,6 +77,7 @@ skipUnless(
     await cluster.run(`ln -s /run/shared/server/main.mjs /usr/local/bin/steppe; touch /run/orders
       setsid ${s3.prepareCommand().join(' ')} > /run/weed.log 2>&1 &`);
     await cluster.startPebble();
+    await cluster.run(`curl -sSf -X PUT -d ready ${s3.readyUrl}`);
     await cluster.point(OLD, 'shop');
     await reader.on('client', OWN_CGROUP);
     await cluster.steppe(`machine add -single -client -name=shop-1 root@${OLD}`);
@@ -84,7 +85,6 @@ skipUnless(
     const project = writeFiles(createTempDirectory(), PROJECT);
     await cluster.steppe(`deploy ${project}`);
     removeDirectory(project);
-    await cluster.run(`curl -sSf -X PUT -d ready ${s3.readyUrl}`);
     await cluster.run(`setsid bash -c '${BUYER}' > /dev/null 2>&1 & echo $! > /run/buyer`);
     await awaitMoreOrders();
     await cluster.run(`env ${secrets(s3.credentials)} steppe backups enable ${s3.repository}`);

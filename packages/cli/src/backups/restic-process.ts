@@ -16,15 +16,22 @@ const INHERITED = ['PATH', 'TMPDIR', 'TEMP', 'SystemRoot', 'SSL_CERT_FILE', 'SSL
 const MAX_MESSAGES = 8_000;
 /** The time in which an interrupted restic can remove its lock. */
 const GRACE_MS = 5_000;
-/** restic repeats even a refused request for minutes. These are its first ones, so they do not fail by chance. */
-const EARLY_RETRY = /^\w+\(<?(?:config|key|lock)[^\n]{0,80} returned error, retrying after [^:\n]+: (.*)\n/gm;
-const MAX_EARLY_RETRIES = 3;
+/** restic repeats a request for minutes, even if the storage has refused it. */
+const RETRY = / returned error, retrying after [^:\n]+: (.*)\n/g;
+const REFUSAL = /access denied|signature|access key|bucket does not exist/i;
+const MAX_FUTILE_RETRIES = 3;
+
+interface Call extends ResticOptions {
+  readonly input?: Chunks | undefined;
+  /** Gives up soon after any kind of error, because the address may be wrong. */
+  readonly isFirst?: boolean;
+}
 
 /** Runs restic, and yields its output. Throws instead of ending unless restic succeeds, and has got all of `input`. */
 export async function* streamRestic(
   repository: Repository,
   args: readonly string[],
-  { environment, signal, input }: ResticOptions & { readonly input?: Chunks | undefined },
+  { environment, signal, input, isFirst = false }: Call,
 ): Chunks {
   checkRepository(repository);
   signal?.throwIfAborted();
@@ -51,7 +58,8 @@ export async function* streamRestic(
   let messages = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => {
     messages = `${messages}${text}`.slice(-MAX_MESSAGES);
-    const cause = [...messages.matchAll(EARLY_RETRY)][MAX_EARLY_RETRIES - 1]?.[1];
+    const causes = Array.from(messages.matchAll(RETRY), ([, each = '']) => each);
+    const cause = causes.filter((each) => isFirst || REFUSAL.test(each))[MAX_FUTILE_RETRIES - 1];
     if (cause !== undefined) stop(new Error(oneLine(cause)));
   });
   let isFed = input === undefined;

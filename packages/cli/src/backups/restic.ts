@@ -56,7 +56,7 @@ export class Restic {
     const deadline = { clock: new SystemClock(), timeoutMs: OPEN_TIMEOUT_MS, reason, signals: [options.signal] };
     try {
       await withDeadline(deadline, (signal) =>
-        text(streamRestic(repository, ['--no-lock', 'cat', 'config'], { ...options, signal })),
+        text(streamRestic(repository, ['--no-lock', 'cat', 'config'], { ...options, signal, isFirst: true })),
       );
     } catch (cause) {
       options.signal?.throwIfAborted();
