@@ -5,7 +5,7 @@ import { chmodSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { exactCpuUs } from './cpu-time.js';
-import { memoryOf, processTree } from './process-tree.js';
+import { memoryOf, processTree, residentBytes } from './process-tree.js';
 import { SecureCluster } from './secure-cluster.js';
 import { budgetCell, table } from './statistics.js';
 
@@ -15,7 +15,7 @@ export const isPartial = MEASURE_MS < 120_000;
 
 const NOTE =
   `CPU time per second during ${MEASURE_MS / 1_000} s, after a rest of half that time. One server and one node, with ACLs and TLS. Each app has one instance, and no domain. ` +
-  'The job asks through the socket of its task, and the command over HTTPS. Memory is the proportional set size. The baseline is a Node.js program that only waits, beside the agents without a watcher.';
+  'The job asks through the socket of its task, and the command over HTTPS. The baseline is a Node.js program that only waits, beside the agents without a watcher.';
 
 async function addApps(server: BuiltAgent, from: number, to: number): Promise<void> {
   const task = { Name: 'app', Driver: 'raw_exec', Config: { command: 'sleep', args: ['2h'] } };
@@ -63,7 +63,8 @@ export async function run(): Promise<string> {
     const [own = 0, ...agents] = pids.map((each, at) => (exactCpuUs(each) - (before[at] ?? 0)) / MEASURE_MS);
     const budget = most === undefined ? '' : budgetCell(`< ${most} ms`, own < most);
     const times = [own, ...agents].map((ms) => `${ms.toFixed(1)} ms`);
-    rows.push([name, `${Math.round(memoryOf(pid) / 2 ** 20)} MiB`, ...times, budget]);
+    const sizes = [memoryOf(pid), residentBytes(pid)].map((bytes) => `${Math.round(bytes / 2 ** 20)} MiB`);
+    rows.push([name, ...sizes, ...times, budget]);
   };
   /** A watcher that does not see the region would look cheap. */
   const measureWatcher = async (name: string, findPid: () => number | undefined, most?: number): Promise<void> => {
@@ -101,5 +102,5 @@ export async function run(): Promise<string> {
     program?.kill('SIGKILL');
     await Promise.all([cluster.stop(), receiver.close()]);
   }
-  return `${table(['Watcher', 'its memory', 'its CPU', 'CPU of the server', 'CPU of the node', 'budget'], rows)}\n\n${NOTE}`;
+  return `${table(['Watcher', 'its PSS', 'its RSS', 'its CPU', 'CPU of the server', 'CPU of the node', 'budget'], rows)}\n\n${NOTE}`;
 }

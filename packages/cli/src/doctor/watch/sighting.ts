@@ -151,7 +151,7 @@ function describer(
       (isMaintained &&
         !isEvent &&
         (row?.Task === '' || subject === 'ingress' || /^(?:csi\.|servers\.health)/.test(check)));
-    const namespace = domain?.Namespace ?? /(?: in|^namespace) ([\w-]+)$/.exec(subject)?.[1];
+    const namespace = domain?.Namespace ?? /(?: in|^namespace) ([\w.-]+)$/.exec(subject)?.[1];
     return {
       id: digest(family, subject, part),
       owner: namespace === undefined ? check : `namespace ${namespace}`,

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { connectionOptions } from '@steppe/api/node';
+import { updateBackupRecord } from '@steppe/apps/internal';
 import { SimClock } from '@steppe/testing';
 import { broken, CRON, denied, Shop } from '../../testing/shop.js';
 import { skippedChecks } from '../skipped-checks.js';
@@ -149,6 +150,31 @@ test('a lost node is one notice with the app that lacks its volume, and its full
   await shop.node.register();
   await shop.server.settle();
   expect(await watch.look()).toEqual([expect.stringMatching(/^(ended [^|]*\|? ?){3}$/)]);
+});
+
+test('a missed backup is told until the next one is good', async () => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() - 3_600_000 });
+  expect(await watch.look()).toEqual([expect.stringMatching(/^[^|]* is missing$/)]);
+  await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() + 3_600_000 });
+  expect(await watch.look()).toEqual([expect.stringMatching(/^ended [^|]*$/)]);
+});
+
+test('a paused cron task is told, which only the health of its app finds', async () => {
+  const shop = await Shop.deployed(CRON);
+  const watch = await Watch.start(shop);
+  await shop.succeed('job stop -yes -detach shop/cron-sums');
+  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop\/cron-sums in default: [^|]*is paused[^|]*$/)]);
+});
+
+test.each([
+  ['-webhook=http://127.0.0.1:1', '-webhook needs -watch'],
+  ['-watch -json', '-json cannot be combined with -watch'],
+  ['-watch', 'set HOME or XDG_DATA_HOME'],
+])('doctor %s is refused', async (flags, error) => {
+  const shop = await Shop.create();
+  expect(await shop.run(`doctor ${flags}`)).toMatchObject({ code: 3, error: expect.stringContaining(error) });
 });
 
 test('a drain and the restart of its machine are not told', async () => {

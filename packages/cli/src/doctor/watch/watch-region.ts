@@ -1,6 +1,6 @@
 import type { ConnectionOptions } from '@steppe/api/node';
 import type { Clock } from '@steppe/runtime';
-import { Duty } from '@steppe/runtime/internal';
+import { Duty, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { CHECKS } from '../checks/all-checks.js';
 import { Deadline } from '../facts/deadline.js';
@@ -96,7 +96,7 @@ export class Watcher {
       this.#state = due.delivered;
     const text = encodeState(this.#state);
     // A stop must not keep it from saving what it has just told.
-    const save = (): Promise<void> => store.save(text, AbortSignal.timeout(LOOK_MS));
+    const save = (): Promise<void> => withDeadline({ clock, timeoutMs: LOOK_MS }, (limit) => store.save(text, limit));
     if (this.#isLoaded && text !== this.#stored && (await this.#attempt('save its state', save))) this.#stored = text;
     if (ping === undefined || sighting.isBlind || nowMs - this.#pingedMs < PING_MS) return;
     if (await this.#attempt('send the ping', () => ping(signal))) this.#pingedMs = nowMs;
