@@ -1,7 +1,7 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { SAFE_TRAEFIK } from '@steppe/apps/internal';
-import { eventually, programOnPath, skipUnless } from '@steppe/testing';
+import { eventually, programOnPath, S3Server, skipUnless } from '@steppe/testing';
 import { ACME_FLAGS, IngressCluster, ROOTS, whyNoIngress } from '../ingress/ingress-cluster.js';
 import { mirrorOfNode } from '../machine/workstation.js';
 import { readSteps } from './page-steps.js';
@@ -10,8 +10,10 @@ import { whyNoSshHosts } from './test-hosts.js';
 const cluster = new IngressCluster();
 const { hosts, reader } = cluster;
 const MACHINE = '10.0.0.21';
+const NTFY = 'http://10.0.0.2:2586';
+const s3 = new S3Server('10.0.0.2');
 
-/** The guide, with stand-ins for GitHub, Let's Encrypt and the keyboard. */
+/** The guide, with stand-ins for GitHub, Let's Encrypt, ntfy.sh, S3 and the keyboard. */
 const guide = readSteps('docs/start/first-app.md').map((step) => ({
   ...step,
   machines: 'workstation',
@@ -20,7 +22,10 @@ const guide = readSteps('docs/start/first-app.md').map((step) => ({
       .replace('203.0.113.10', MACHINE)
       .replace('https://github.com', 'file:///run/github')
       .replace('ingress enable', `$& ${ACME_FLAGS}`)
-      .replace('steppe backup', '$& -passphrase-file=/run/passphrase')
+      .replace('https://ntfy.sh/YOUR-SECRET-TOPIC', `${NTFY}/shop -format=ntfy`)
+      .replace('=KEY', `=${s3.credentials.AWS_ACCESS_KEY_ID}`)
+      .replace('=SECRET', `=${s3.credentials.AWS_SECRET_ACCESS_KEY}`)
+      .replace('s3:https://HOST/BUCKET', () => `-passphrase-file=/run/passphrase ${s3.repository}`)
       // With `env`, the reader does not repeat a command. Only the first request may have to wait, for the certificate.
       .replace(step.heading.endsWith('Deploy the app') ? /^steppe/ : /^(?:steppe|curl)/, 'env $&'),
     output,
@@ -49,7 +54,8 @@ const SMALL_MACHINE = `
 
 // The app needs `node:sqlite`.
 const node = process.env['STEPPE_TEST_NODE'] ?? programOnPath('node-lts');
-const reason = whyNoSshHosts() ?? whyNoIngress() ?? (node === undefined ? 'node-lts is not installed' : undefined);
+const missing = node === undefined ? 'node-lts' : ['restic', 'weed', 'ntfy'].find((name) => !programOnPath(name));
+const reason = whyNoSshHosts() ?? whyNoIngress() ?? (missing && `${missing} is not installed`);
 
 skipUnless(
   describe,
@@ -62,13 +68,21 @@ skipUnless(
     await cluster.startPebble();
     await cluster.point(MACHINE, 'shop');
     await cluster.run(WORKSTATION);
+    await cluster.run(`setsid ${s3.prepareCommand().join(' ')} > /run/weed.log 2>&1 &
+      setsid ntfy serve --listen-http=${new URL(NTFY).host} > /run/ntfy.log 2>&1 &`);
+    await eventually(() => cluster.run(`curl -f -X PUT -d ready ${s3.readyUrl}`));
     await reader.on('client', SMALL_MACHINE);
   });
-  afterAll(() => hosts.remove());
+  afterAll(async () => {
+    await hosts.remove();
+    await s3.stop();
+  });
 
   test('is deployed to a small machine with HTTPS, and backed up', async () => {
     await reader.follow(guide.slice(0, mistake));
     expect(await cluster.steppe('node status $(steppe node status -quiet)')).toContain('/1.9 GiB');
+    expect(await cluster.run(`curl '${NTFY}/shop/json?poll=1'`)).toMatch(/test/i);
+    expect(await cluster.steppe('backups list')).toContain('shop/shop/data');
   }, 900_000);
 
   test('is broken, reverted and restored', async () => {
