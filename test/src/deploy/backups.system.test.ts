@@ -1,13 +1,18 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { createTempDirectory, eventually, hasRestic, hasSeaweedFs, skipUnless, writeFiles } from '@steppe/testing';
+import { createTempDirectory, eventually, hasRestic, hasSeaweedFs, S3Server, skipUnless, writeFiles } from '@steppe/testing';
 import { whyNoHosts } from '../docs/test-hosts.js';
 import { DEPLOY, InitCluster } from './init-cluster.js';
-import { credentialsOf, REPOSITORY, startS3 } from './s3-host.js';
 
+const s3 = new S3Server('10.0.0.2');
+const variablesOf = (credentials: object): string =>
+  Object.entries(credentials)
+    .map((pair) => pair.join('='))
+    .join(' ');
+const REPOSITORY = s3.repository;
 const PASSPHRASE = 'the-passphrase-of-the-test';
-const SECRETS = `STEPPE_BACKUP_PASSPHRASE=${PASSPHRASE} ${credentialsOf('writer')}`;
-const RESTIC = `${credentialsOf('writer')} RESTIC_PASSWORD=${PASSPHRASE} RESTIC_REPOSITORY=${REPOSITORY} restic --no-cache`;
+const SECRETS = `STEPPE_BACKUP_PASSPHRASE=${PASSPHRASE} ${variablesOf(s3.credentials)}`;
+const RESTIC = `${variablesOf(s3.credentials)} RESTIC_PASSWORD=${PASSPHRASE} RESTIC_REPOSITORY=${REPOSITORY} restic --no-cache`;
 const AS_TEAM = 'HOME=/nonexistent NOMAD_NAMESPACE=team STEPPE_CONNECTION="$(cat /run/shared/ci.json)"';
 
 const cluster = new InitCluster();
@@ -37,12 +42,17 @@ skipUnless(
 )('scheduled backups', () => {
   beforeAll(async () => {
     await cluster.start();
-    await Promise.all([startS3(cluster.reader), cluster.joinClient('server-1', '-http-port=4656 10.0.0.11')]);
+    await run(`setsid ${s3.prepareCommand().join(' ')} > /run/weed.log 2>&1 & true`);
+    await cluster.joinClient('server-1', '-http-port=4656 10.0.0.11');
     await cluster.steppe('namespace apply team');
     await cluster.steppe('connection export -namespace=team -app=shop /run/shared/ci.json');
     await Promise.all([run(`cd ${shop}; ${AS_TEAM} ${DEPLOY}`), run(`cd ${blog}; ${DEPLOY}`)]);
+    await eventually(() => run(`curl -sSf -X PUT -d ready ${s3.readyUrl}`));
   }, 300_000);
-  afterAll(() => cluster.hosts.remove());
+  afterAll(async () => {
+    await cluster.hosts.remove();
+    await s3.stop();
+  });
 
   test('a node without restic is refused, and nothing is left', async () => {
     await cluster.reader.on('server-1', `mkdir /run/hidden; mknod /run/hidden/restic c 0 0; mount -t overlay -o ro,lowerdir=/run/hidden:/usr/bin overlay /usr/bin`);
@@ -74,7 +84,7 @@ skipUnless(
     expect(await refused(`STEPPE_BACKUP_PASSPHRASE=another-passphrase steppe backups enable ${REPOSITORY}`)).toContain(
       'the passphrase is wrong',
     );
-    expect(await refused(`${credentialsOf('reader')} steppe backups enable ${REPOSITORY}`)).toContain('cannot write');
+    expect(await refused(`${variablesOf(s3.readOnly)} steppe backups enable ${REPOSITORY}`)).toContain('cannot write');
     expect(await countTokens()).toBe('1\n');
   }, 300_000);
 
