@@ -121,7 +121,7 @@ async function saveApp(
   try {
     const app = requireDeployed(await readAppState(client, { name, caller: 'command' }));
     const volumes = volumeIdsOf(app);
-    requireSameVolumes(name, volumes, await readBackupRecord(client, name));
+    requireSameVolumes(app, volumes, await readBackupRecord(client, name));
     await backUpVolumes(
       { client, signal, report: (event) => event.type === 'warning' && warn(`${namespace}/${name}: ${event.message}`) },
       app,
@@ -140,13 +140,13 @@ async function saveApp(
 
 /** The backup of an empty replacement would become the latest, and in time push out those with the data. */
 function requireSameVolumes(
-  app: string,
+  app: DeployedApp,
   now: Readonly<Record<string, string>>,
   record: BackupRecord | undefined,
 ): void {
   const [name] = Object.entries(record?.volumes ?? {}).find(([key, id]) => (now[key] ?? id) !== id) ?? [];
   if (name !== undefined)
     throw new Error(
-      `The volume "${name}" was replaced, and may be empty. \`steppe app volume restore -replace -backup=latest ${name}\` brings its data back. To back it up as it is, run \`steppe job stop -purge ${backupRecordId(app)}\`.`,
+      `The volume "${name}" was replaced, and may be empty. \`steppe app volume restore -replace -backup=latest ${name}\` brings its data back. To back it up as it is, run \`steppe job stop -purge -namespace=${app.namespace} ${backupRecordId(app.name)}\`.`,
     );
 }

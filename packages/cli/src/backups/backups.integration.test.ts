@@ -1,0 +1,204 @@
+import { afterEach, expect, jest, test } from '@jest/globals';
+import { createClient } from '@steppe/api/node';
+import { ensureNamespace, updateBackupRecord } from '@steppe/apps/internal';
+import { SystemClock } from '@steppe/runtime';
+import { abortable } from '@steppe/runtime/internal';
+import { join } from 'node:path';
+import { BACKUP_CHECK, backupNotes } from '../doctor/checks/backup-check.js';
+import type { Facts } from '../doctor/checks/check.js';
+import { Deadline } from '../doctor/facts/deadline.js';
+import { RegionReader } from '../doctor/facts/region-reader.js';
+import { refusal, Shop, skipPauses } from '../testing/shop.js';
+import { listRecords, REGION_RECORD } from './backup-records.js';
+import { backupsJob, DEFAULTS } from './backups-job.js';
+import { backUpApps } from './job/back-up-apps.js';
+import { BackupRun, type RunDeps } from './job/backup-run.js';
+import type { Connect } from './job/find-server.js';
+import type { Chunks } from './restic-process.js';
+import { BACKUPS_JOB } from './stored-secrets.js';
+
+const HOUR_MS = 3_600_000;
+const URL = 's3:https://s3.example.com/bucket';
+const VOLUME = { volumes: { data: '/data' } };
+const RESTIC = {
+  run: () => Promise.resolve(''),
+  retain: () => Promise.resolve(),
+  async store(_file: string, chunks: Chunks): Promise<number> {
+    for await (const _ of chunks);
+    return 0;
+  },
+};
+
+const clientsOf =
+  ({ address, server: { token } }: Shop): Connect =>
+  (namespace) =>
+    createClient({ address, token, namespace, retries: 0 }, {});
+
+async function examine(shop: Shop, nowMs = Date.now()): Promise<{ findings: unknown; notes: readonly string[] }> {
+  const backups = await new RegionReader(clientsOf(shop)(''), new Deadline(600_000)).backups();
+  const facts = { nowMs, region: { backups } } as Facts;
+  return {
+    findings: BACKUP_CHECK.applies?.(facts) === true ? BACKUP_CHECK.judge(facts) : [],
+    notes: backupNotes(facts),
+  };
+}
+
+/** An app with a volume, whose last backup was good an hour ago. */
+async function backedUp(dueMs = Date.now() + HOUR_MS): Promise<Shop> {
+  const shop = await Shop.deployed(VOLUME);
+  const client = clientsOf(shop)(BACKUPS_JOB.namespace);
+  await ensureNamespace(client, BACKUPS_JOB.namespace, '');
+  const program = { source: 'https://example.com/program.tgz', module: 'main.mjs' };
+  await client.put('/v1/jobs', {}, { Job: backupsJob({ ...DEFAULTS, nodeId: shop.node.id }, program) });
+  const record = { goodMs: Date.now() - HOUR_MS, dueMs };
+  await updateBackupRecord(client, REGION_RECORD, record);
+  await updateBackupRecord(shop.api, 'shop', record);
+  return shop;
+}
+
+/** Does the work of a launch in this process. The server refuses its keys, and every command in a task fails. */
+async function runBackup(shop: Shop, changes: Partial<RunDeps> = {}): Promise<string> {
+  skipPauses();
+  shop.node.batch = 'running';
+  await shop.api.put('/v1/job/{id}/periodic/force', BACKUPS_JOB);
+  await shop.server.settle();
+  const local = clientsOf(shop);
+  const lines: string[] = [];
+  await new BackupRun({
+    local,
+    connect: () => Promise.resolve(local),
+    open: () => Promise.resolve(RESTIC),
+    passphrase: 'a long passphrase',
+    jobId: (await listRecords(shop.api)).runs[0]?.ID ?? '',
+    file: join(shop.directory, 'region.backup'),
+    say: (line) => lines.push(line),
+    warn: () => undefined,
+    signal: new AbortController().signal,
+    ...changes,
+  }).run();
+  shop.node.batch = 'complete';
+  await shop.server.settle();
+  return lines.join('\n');
+}
+
+afterEach(() => void jest.restoreAllMocks());
+
+test('a team and doctor see the age of the backup, also after garbage collection, until the app is destroyed', async () => {
+  const shop = await backedUp();
+  await shop.api.put('/v1/system/gc');
+  await shop.useToken();
+  expect((await shop.succeed('app status')).out).toMatch(/Health += healthy[^]*Last Backup += 1h\w* ago/);
+  expect(await examine(shop)).toEqual({
+    findings: [],
+    notes: [expect.stringMatching(/region: 1h/), expect.stringMatching(/shop in default: 1h/)],
+  });
+  await shop.succeed('app destroy -yes');
+  expect(shop.jobIds()).not.toContain('shop/backup');
+});
+
+test('a missed run is a problem of each app and one finding, until backups are turned off', async () => {
+  const shop = await backedUp(Date.now() - HOUR_MS);
+  expect((await shop.succeed('app status')).out).toMatch(/degraded[^]*that was due at .* is missing/);
+  expect((await shop.succeed('app list')).out).toContain('degraded');
+  expect((await examine(shop)).findings).toMatchObject([{ severity: 'warning', subject: 'the backups' }]);
+
+  await shop.succeed('backups disable');
+  expect((await shop.succeed('app status')).out).toMatch(/healthy[^]*Last Backup/);
+  expect(await examine(shop)).toEqual({ findings: [], notes: [] });
+});
+
+test('a missed backup stays a finding while the next one runs, and a failing repository is one finding', async () => {
+  const shop = await backedUp(Date.now() - HOUR_MS);
+  let during: unknown;
+  await runBackup(shop, {
+    open: async () => {
+      during = (await examine(shop)).findings;
+      throw new Error('the bucket is gone');
+    },
+  });
+  expect(during).toMatchObject([{ subject: 'the backups' }]);
+  expect((await examine(shop)).findings).toMatchObject([
+    { cause: 'The repository cannot be used: the bucket is gone' },
+  ]);
+  const { out } = await shop.succeed('app status');
+  expect([out.includes('outside the app'), out.includes('bucket')]).toEqual([true, false]);
+});
+
+test('a volume that has replaced another is not backed up until somebody accepts it', async () => {
+  const shop = await backedUp();
+  expect(await runBackup(shop)).toContain('The files of the volume data could not be read');
+  await shop.succeed('app stop');
+  await shop.loseVolume();
+  await shop.succeed('deploy -new-volumes');
+
+  const [, remedy = ''] = /"data" was replaced.*`steppe (job stop .*)`/.exec(await runBackup(shop)) ?? [];
+  await shop.succeed(remedy.replace('stop', 'stop -detach'));
+  expect(await runBackup(shop)).toContain('could not be read');
+});
+
+test('an app that hangs, or is being deployed, does not hold up the next', async () => {
+  const shop = await Shop.deployed(VOLUME);
+  shop.node.rollout = 'starting';
+  await shop.succeed('deploy -name=blog -detach');
+  const timers = new Map<number, () => void>();
+  jest.spyOn(SystemClock.prototype, 'setTimer').mockImplementation((ms, callback) => {
+    if (!timers.has(ms)) timers.set(ms, callback);
+    const timer = setTimeout(callback, ms <= 10_000 ? 0 : ms);
+    return { cancel: () => clearTimeout(timer) };
+  });
+  const results: string[] = [];
+  let opened = 0;
+  const apps = ['shop', 'blog', 'gone'].map((app) => ({ namespace: 'default', app, sources: [] }));
+  await backUpApps(apps, {
+    connect: () => Promise.resolve(clientsOf(shop)),
+    open: (signal) => {
+      if ((opened += 1) > 1) return Promise.resolve(RESTIC);
+      timers.get(60_000)?.();
+      return abortable(new Promise(() => undefined), signal);
+    },
+    record: async ({ app }, { failure }) => {
+      results.push(`${app}: ${failure}`);
+      timers.get(2 * HOUR_MS)?.();
+      if (app === 'shop') await shop.api.delete('/v1/job/{id}', { id: 'blog', purge: true });
+    },
+    warn: () => undefined,
+    signal: new AbortController().signal,
+  });
+  expect(results).toEqual([/^gone/, /^shop.*longer than 2 hours/, /^blog/].map((each) => expect.stringMatching(each)));
+});
+
+test('the status names the volumes of no app', async () => {
+  const shop = await backedUp();
+  await shop.addVolume('loose');
+  expect(JSON.parse((await shop.succeed('backups status -json')).out)).toMatchObject({
+    Apps: [{ Name: 'shop', Problem: '' }],
+    OtherVolumes: [{ Name: 'loose' }],
+  });
+  expect((await shop.succeed('backups status')).out).toMatch(/default\/shop +1h[^]*Not Backed Up[^]*loose/);
+});
+
+test('enable refuses what cannot work, before it changes anything', async () => {
+  const shop = await Shop.create();
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('AWS_ACCESS_KEY_ID'));
+  Object.assign(shop.environment, { AWS_ACCESS_KEY_ID: 'a', AWS_SECRET_ACCESS_KEY: 'b' });
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('needs a passphrase'));
+  shop.environment['STEPPE_BACKUP_PASSPHRASE'] = 'a long passphrase';
+  shop.intercept[`GET /v1/join/status/${shop.node.id}`] = () => ({ body: { Problem: '' } });
+  const refusals = {
+    '': 'Name the repository',
+    '/srv/backups': 'sandbox',
+    [`-at=never ${URL}`]: '-at must',
+    [`-time-zone=Mars ${URL}`]: '-time-zone must',
+    [`-keep-daily=-1 ${URL}`]: 'negative',
+    [`-memory=64 ${URL}`]: 'at least',
+    [URL]: 'Pass -node',
+    [`-node=${shop.node.id} ${URL}`]: 'Upgrade the node',
+  };
+  for (const [line, text] of Object.entries(refusals))
+    expect(await shop.run(`backups enable ${line}`)).toMatchObject(refusal(text));
+  const old = { Name: 'old', Status: 'failed', Tags: { region: 'global', build: '2.0.6+steppe.0.5.0' } };
+  shop.intercept['GET /v1/agent/members'] = () => ({ body: { ServerRegion: 'global', Members: [old] } });
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('Upgrade the server old'));
+  await shop.useToken();
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('management token'));
+});
