@@ -1,15 +1,15 @@
 // Measures how long an instance gets requests after its check has failed, also beside full namespaces, and what idle WebSockets cost.
-import { Cluster, type BuiltAgent } from '@steppe/test/kit';
-import { eventually, freePort, MockServer, Program, programOnPath } from '@steppe/testing';
+import type { BuiltAgent } from '@steppe/test/kit';
+import { eventually, freePort, Program, programOnPath } from '@steppe/testing';
 import { once } from 'node:events';
-import { chmodSync, readFileSync, realpathSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { get as getPlain, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
-import { dirname } from 'node:path';
 import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
 import { addFullNamespaces } from './full-shares.js';
+import { HOST, IngressRegion, type Instance } from './ingress-region.js';
 import { processTree } from './process-tree.js';
 import { median, table } from './statistics.js';
 
@@ -18,60 +18,6 @@ const FULL_NAMESPACES = 10;
 const SOCKETS = 10_000;
 const LOCAL = { host: '127.0.0.1', rejectUnauthorized: false };
 const UPGRADE = { connection: 'Upgrade', upgrade: 'websocket' };
-const HOST = 'app0.example.test';
-
-/** This process answers in the place of every instance, so it sees the checks and the requests. */
-class Instance {
-  isFailing = false;
-  failedMs: number | undefined;
-  /** By the path, which names the proxy. */
-  readonly lastMs = new Map<string, number>();
-  readonly server = MockServer.start(({ url = '' }, response) => {
-    this.lastMs.set(url, performance.now());
-    if (url === '/health' && this.isFailing) this.failedMs ??= performance.now();
-    response.writeHead(url === '/health' && this.isFailing ? 500 : 200).end();
-  });
-}
-
-function holdSocket(_: unknown, socket: Duplex): void {
-  socket
-    .on('error', () => undefined)
-    .on('end', () => socket.destroy())
-    .resume();
-  socket.write('HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n');
-}
-
-async function addApp(server: BuiltAgent, name: string): Promise<readonly Instance[]> {
-  const instances = [new Instance(), new Instance()];
-  const groups = instances.map(async (each, at) => {
-    const { port, raw } = await each.server;
-    raw.on('upgrade', holdSocket);
-    const Tags = [
-      'traefik.enable=true',
-      `traefik.http.routers.steppe_default_${name}.rule=Host(\`${name}.example.test\`)`,
-    ];
-    const Checks = [{ Type: 'http', Path: '/health', Interval: 2e9, Timeout: 2e9 }];
-    return {
-      Name: `web${at}`,
-      EphemeralDisk: { SizeMB: 101 },
-      Networks: [{ ReservedPorts: [{ Label: 'http', Value: port }] }],
-      Services: [{ Name: name, Provider: 'nomad', PortLabel: 'http', Tags, Checks }],
-      Tasks: [
-        {
-          Name: 'app',
-          Driver: 'raw_exec',
-          Config: { command: 'sleep', args: ['1h'] },
-          Resources: { CPU: 1, MemoryMB: 10 },
-        },
-      ],
-    };
-  });
-  await server.json('/v1/jobs', {
-    method: 'PUT',
-    body: { Job: { ID: name, Meta: { steppe_deploy: 'true' }, TaskGroups: await Promise.all(groups) } },
-  });
-  return instances;
-}
 
 /** Sends requests through both proxies, until the instance has had none for four seconds. */
 async function measureRound(instance: Instance, plainPort: number): Promise<readonly number[]> {
@@ -147,26 +93,11 @@ const NOTE =
 export async function run(): Promise<string> {
   const traefik = programOnPath('traefik');
   if (traefik === undefined || process.getuid?.() !== 0) return 'Not measured: it needs root and `traefik`.';
-  const cluster = new Cluster();
-  const server = cluster.addServer({ name: 'server', config: 'service_discovery { only_healthy = true }' });
-  const visible = ['/bin', '/etc', '/lib', '/lib64', '/usr', dirname(realpathSync(traefik))].map(
-    (path) => `"${path}" = "${path}"`,
-  );
-  const worker = cluster.addWorker({
-    servers: [server.host],
-    config: `plugin "raw_exec" {\nconfig { enabled = true }\n}\nclient {\nnetwork_interface = "lo"\ngc_max_allocs = 500\nchroot_env {\n${visible.join('\n')}\n}\n}`,
-  });
-  chmodSync(dirname(worker.dataDir), 0o755);
-  const instances: Instance[] = [];
+  const region = new IngressRegion(traefik);
+  const { server, worker, instances } = region;
   let plain: Program | undefined;
   try {
-    await cluster.start();
-    const { code, text } = await server.command(
-      'ingress enable',
-      `-program=${realpathSync(traefik)}`,
-      `-acme-server=https://127.0.0.1:${await freePort()}`,
-    );
-    if (code !== 0) throw new Error(text);
+    await region.start();
     const port = await freePort();
     const provider = [`endpoint.address=${server.url}`, 'watch=true', 'exposedByDefault=false'].map(
       (each) => `--providers.nomad.${each}`,
@@ -189,11 +120,7 @@ export async function run(): Promise<string> {
       ]);
     };
     for (const apps of [10, 100]) {
-      while (instances.length < 2 * apps) instances.push(...(await addApp(server, `app${instances.length / 2}`)));
-      await eventually(async () => {
-        const waiting = instances.filter(({ lastMs }) => !lastMs.has('/health'));
-        if (waiting.length > 0) throw new Error(`${waiting.length} instances have not been checked`);
-      });
+      await region.fill(apps);
       await addRow(`${apps} apps`);
     }
     const sockets = await measureSockets(worker);
@@ -207,7 +134,6 @@ export async function run(): Promise<string> {
     ].join('\n\n');
   } finally {
     plain?.kill('SIGKILL');
-    await cluster.stop();
-    for (const each of instances) await (await each.server).close();
+    await region.stop();
   }
 }

@@ -70,6 +70,7 @@ skipUnless(
   test('is off at first, says how to turn it on, and shows no figures', async () => {
     expect(await requestsOf('red')).toContain('steppe ingress enable -namespace=red -request-log');
     expect(await statusOf('red')).toMatchObject({ Traffic: null, TrafficProblem: '' });
+    expect(await requestsOf('red', '-stderr')).toContain('-stderr cannot be used with -requests');
     await cluster.steppe('ingress enable -namespace=red -request-log');
     expect(await cluster.steppe('ingress status')).toMatch(/Request Log += on/);
     await untilLogged('red', /^==> No requests since \d{4}-/);
@@ -89,7 +90,7 @@ skipUnless(
     expect(await requestsOf('red', '-n=1')).toMatch(/^[^\n]+app\.nomad \/\n$/);
     expect(await untilLogged('blue', '/call/')).not.toContain('/cart');
     const search =
-      'grep -rlI --exclude-dir={bin,etc,lib,lib64,proc,sbin,sys,usr,dev,run} -D skip "hunter[123]" /var/lib/steppe';
+      'grep -rlI --exclude-dir={bin,etc,lib,lib64,proc,sbin,sys,usr,dev,run} -D skip "hunter[123]" /var/lib/steppe-worker';
     expect(await cluster.reader.on('client-1', `env ${search} || test $? = 1`)).toBe('');
   });
 
@@ -154,6 +155,11 @@ skipUnless(
     await cluster.run(`kill ${pid}`);
   });
 
+  test('keeps its lines while the agent restarts', async () => {
+    await cluster.reader.on('client-1', 'systemctl restart steppe-worker');
+    await untilLogged('red', '/restarted');
+  });
+
   test('counts the 503 of an app without a healthy instance as its failure', async () => {
     await cluster.visit('red/status/500');
     await cluster.untilVisit('red/down', / 503$/);
@@ -163,6 +169,7 @@ skipUnless(
 
   test('keeps the requests of a destroyed app from the next of its name, and from the next owner of its domain', async () => {
     await cluster.steppe('app destroy -yes -name=shop -namespace=red');
+    await cluster.steppe('ingress allow -namespace=blue -app=shop red.example.com');
     await Promise.all([deploy('blue', 'red'), deploy('red', 'other')]);
     await cluster.untilVisit('red/handed-over', 'blue');
     expect(await untilLogged('blue', '/handed-over')).not.toContain('/down');

@@ -25,13 +25,13 @@ const REQUEST_LOG_ARGUMENTS = [
   '--accessLog.bufferingSize=256',
   '--accessLog.fields.defaultMode=drop',
   ...LOGGED_FIELDS.map((name) => `--accessLog.fields.names.${name}=keep`),
-  // The queue of the log has whole URLs, which could otherwise take 1 MiB each.
-  ...['web', 'websecure', 'private'].map((name) => `--entryPoints.${name}.http.maxHeaderBytes=32768`),
+  // The queue of the log has whole URLs, which could otherwise take 1 MiB each. Node.js has the same limit.
+  ...['web', 'websecure', 'private'].map((name) => `--entryPoints.${name}.http.maxHeaderBytes=16384`),
 ];
 
 /** Those of OpenTelemetry's exporter, in milliseconds and records. */
 export const REQUEST_LOG_VARIABLES = {
-  OTEL_BLRP_SCHEDULE_DELAY: '100',
+  OTEL_BLRP_SCHEDULE_DELAY: '50',
   OTEL_BLRP_EXPORT_TIMEOUT: '2000',
   OTEL_BLRP_MAX_QUEUE_SIZE: `${EXPORT_QUEUE}`,
   OTEL_BLRP_MAX_EXPORT_BATCH_SIZE: `${EXPORT_QUEUE}`,

@@ -27,22 +27,7 @@ export async function readTraffic(
   }
 }
 
-/** The allocation that has the log; empty while none runs. @throws APP_REFUSED if there is no log */
-async function findRequestLog(
-  client: ApiClient,
-  { namespace }: AppState,
-  options: { readonly signal: AbortSignal },
-): Promise<string> {
-  const { RequestLog } = await readIngress(client, { namespace, ...options });
-  if (RequestLog === undefined) throw appError('APP_REFUSED', 'The servers need an upgrade for the request log.');
-  if (RequestLog.Enabled) return RequestLog.AllocID;
-  throw appError(
-    'APP_REFUSED',
-    `The ingress logs no requests of the namespace "${namespace}". With a management token, run \`steppe ingress enable -namespace=${namespace} -request-log\`.`,
-  );
-}
-
-/** Finds the ingress anew each time, because it can be replaced. */
+/** Finds the ingress anew each time, because it can be replaced. @throws APP_NOT_FOUND; APP_REFUSED if there is no log */
 export async function readRequests(
   client: ApiClient,
   app: AppState,
@@ -50,7 +35,12 @@ export async function readRequests(
   options: { readonly signal: AbortSignal },
 ): Promise<AppRequests> {
   requireKnown(app);
-  const id = await findRequestLog(client, app, options);
+  const { name, namespace } = app;
+  const { RequestLog } = await readIngress(client, { namespace, ...options });
+  if (RequestLog === undefined) throw appError('APP_REFUSED', 'the servers need an upgrade for the request log');
+  const remedy = `with a management token, run \`steppe ingress enable -namespace=${namespace} -request-log\``;
+  if (!RequestLog.Enabled) throw appError('APP_REFUSED', `the ingress logs no requests of this namespace; ${remedy}`);
+  const id = RequestLog.AllocID;
   if (id === '') throw new Error(NOT_RUNNING);
-  return client.get('/v1/steppe/client/ingress/{id}/requests/{app}', { id, app: app.name, ...range }, options);
+  return client.get('/v1/steppe/client/ingress/{id}/requests/{app}', { id, app: name, ...range }, options);
 }

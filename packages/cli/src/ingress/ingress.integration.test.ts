@@ -378,6 +378,12 @@ describe('ingress enable', () => {
     });
   });
 
+  test('refuses a request log without a controller, and shows that it is off', async () => {
+    expect(await run('enable', ['-detach', '-request-log'])).toMatchObject(refusal('needs the controller'));
+    expect((await run('status', [])).out).toMatch(/Request Log += off/);
+    expect((await run('status', [], [])).out).toContain('The ingress is off');
+  });
+
   test('does not give up its controller', async () => {
     const earlier = { controller: { source: 'upload::x', module: 'main.mjs' } };
     expect(await run('enable', ['-detach'], [version(['default'], {}, earlier)])).toMatchObject(refusal('cannot run'));
@@ -488,6 +494,15 @@ describe('ingress disable', () => {
     expect(await after(fails(403))).toMatchObject(refusal('refused', [`DELETE ${POLICY}`]));
     expect(await after(fails(400, 'ACL support disabled'))).toMatchObject({ code: 0, writes: STOP });
   });
+});
+
+test('ingress allow keeps the request log, and adds nothing to the job of an ingress without one', async () => {
+  const jobWith = async (settings: object): Promise<string> => {
+    const stored = version(['default'], undefined, { ...CONTROLLER, ...settings });
+    return JSON.stringify((await run('allow', ['-detach', 'a.example.com'], [stored])).registered);
+  };
+  expect(await jobWith({ requestLog: true })).toContain('--accessLog.otlp');
+  expect(await jobWith({})).not.toMatch(/accessLog|OTEL|request_?log|maxHeaderBytes/i);
 });
 
 describe('ingress allow', () => {
