@@ -109,7 +109,7 @@ skipUnless(
       expect.stringMatching(/^steppe app volume restore -name=shop -new-volumes -backup=latest (?:data|files)$/),
       expect.stringMatching(/^steppe app volume restore -name=shop -new-volumes -backup=latest (?:data|files)$/),
       'steppe app start -name=shop',
-      'steppe ingress enable -node=shop-1',
+      'steppe ingress enable -node=shop-1-2',
       'steppe backups enable',
     ]);
     const [remove = '', stop = '', first = '', ...rest] = commands;
@@ -125,7 +125,7 @@ skipUnless(
     await cluster.untilVisit('shop/check', /^ok$/);
     expect(JSON.parse(await cluster.visit('shop/'))).toEqual(expect.arrayContaining([...ordered]));
     await cluster.steppe('backups run');
-    expect((await cluster.steppe('backups list')).match(/volume default\/shop\/data/g)?.length).toBeGreaterThan(0);
+    expect((await cluster.steppe('backups list')).match(/volume default\/shop\/data/g)).toHaveLength(3);
   }, 900_000);
 
   test('is also restored by `init`, from a backup that is listed without a cluster', async () => {

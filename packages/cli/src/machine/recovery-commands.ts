@@ -32,7 +32,6 @@ export async function describeRecovery(client: ApiClient, lost: readonly string[
   return [
     `To bring back what a removed node had, ${live.length === 0 ? 'add a client, and then ' : ''}run:`,
     ...commands.map((command) => `      ${command}`),
-    ...(isPinnedTo(ingress, lost) ? ['Then point the domains at the new node of the ingress.'] : []),
     '',
   ].join('\n');
 }

@@ -15,10 +15,17 @@ Stop old servers first, if any still run. Changes since the backup are lost, so 
 /** Describes how to bring back what was on the nodes with these IDs. */
 export type RecoveryAdvisor = (administration: Administration, nodeIds: readonly string[]) => Promise<string>;
 
+interface Situation {
+  readonly serverName: string;
+  /** Whether `steppe machine add` runs the restore. */
+  readonly isRemote: boolean;
+  readonly advise?: RecoveryAdvisor | undefined;
+}
+
 /** What the operator must do after a restore. It follows the commands that add machines. */
 export async function returnAdvice(
   administration: Administration,
-  { serverName, isRemote, advise }: { serverName: string; isRemote: boolean; advise: RecoveryAdvisor | undefined },
+  { serverName, isRemote, advise }: Situation,
 ): Promise<string> {
   const { api, token } = administration;
   const query = new URLSearchParams({ filter: 'Status != "down"', per_page: `${MAX_NODES}` });
@@ -29,24 +36,23 @@ export async function returnAdvice(
   const isComplete = nodes !== undefined && reply?.headers?.['x-nomad-nexttoken'] === undefined;
   const general = `\n${isRemote ? 'Run `steppe machine add` for' : 'Run the same commands on'} ${GENERAL}`;
   if (isComplete && absent.length === 0) return general;
-  const connected = (nodes ?? []).filter((node) => !absent.includes(node)).map(({ Name }) => Name);
   const ids = absent.map(({ ID }) => ID);
   const recovery = (await advise?.(administration, ids).catch(() => '')) ?? '';
-  return `${general}\n${clientSteps(absent, isComplete, { serverName, connected })}\n${recovery}`.trimEnd();
+  return `${general}\n${clientSteps(absent, isComplete, { serverName, isRemote })}\n${recovery}`.trimEnd();
 }
 
 /** The servers cannot tell a lost client from one that has not been given their new address yet, so they wait for both. */
 export function clientSteps(
   absent: readonly Client[],
   isComplete: boolean,
-  { serverName, connected }: { readonly serverName: string; readonly connected: readonly string[] },
+  { serverName, isRemote }: Situation,
 ): string {
   const names = absent.map(({ Name }) => printable(Name));
   // Nodes choose their names, so a name may be ambiguous, or look like a flag.
   const removals = absent.map(({ ID }, at) => {
     const name = names[at] ?? '';
-    // The new machine often has the name of the one that it replaces.
-    if (connected.includes(name)) return `steppe machine remove ${shellWord(printable(ID))}`;
+    // The new machine often has the name of the one that it replaces. Only the record of `machine add` tells them apart.
+    if (name === serverName && isRemote) return `steppe machine remove ${shellWord(printable(ID))}`;
     const isClear =
       isComplete && name !== serverName && /^\w[\w.-]*$/.test(name) && names.indexOf(name) === names.lastIndexOf(name);
     return isClear ? `steppe machine remove ${name}` : `steppe node evict ${shellWord(printable(ID))}`;

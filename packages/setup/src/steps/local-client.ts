@@ -1,6 +1,9 @@
 import { parseJoinToken } from '@steppe/certificates/internal';
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { rmSync } from 'node:fs';
+import * as v from 'valibot';
 import { createJoinToken, type Administration } from '../cluster/administration.js';
+import { callAgent } from '../cluster/agent-api.js';
 import type { InitFlags, JoinFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import type { SetupHost } from '../machine/setup-host.js';
@@ -13,6 +16,7 @@ import { surveyMachine } from './survey.js';
 /** The client of `init -client` is an agent of its own: isolating tasks needs root, which a server should not have. */
 const HTTP_PORT_OFFSET = 10;
 const TOKEN_TTL = '5m';
+const NODES = v.array(v.object({ Name: v.string() }));
 
 function clientFlags(init: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
   const { systemd = false, dir } = init;
@@ -45,10 +49,21 @@ export async function addLocalClient(
   host: SetupHost,
 ): Promise<void> {
   const layout = layoutOf('client', init.dir, host);
-  const flags = clientFlags(init, server, readInstallation(layout, host) !== undefined);
+  const isRepeat = readInstallation(layout, host) !== undefined;
+  const name = isRepeat || init.restore === undefined ? server.name : await findFreeName(server.name, administration);
+  const flags = clientFlags(init, { ...server, name }, isRepeat);
   const token = parseJoinToken(await createJoinToken(administration, 'client', TOKEN_TTL));
   const { host: address, port } = administration.api;
   await enlist({ layout, flags, server: { host: address, port }, token }, host);
   // The saved connection stays that of the server.
   rmSync(layout.pendingJoin, { force: true });
+}
+
+/** A restored region has the node of the lost machine, often with this name. Only its operator may give that up. */
+async function findFreeName(wanted: string, { api, token }: Administration): Promise<string> {
+  const { body } = await callAgent(api, '/v1/nodes', { token });
+  const taken = new Set(tryDecodeJson(NODES, body)?.map(({ Name }) => Name));
+  let name = wanted;
+  for (let number = 2; taken.has(name); number += 1) name = `${wanted}-${number}`;
+  return name;
 }
