@@ -1,10 +1,9 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, eventually, programOnPath, skipUnless, writeFiles } from '@steppe/testing';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { InitCluster } from '../deploy/init-cluster.js';
 import { whyNoHosts } from '../docs/test-hosts.js';
+import { hastenWatcher } from './hasten-watcher.js';
 
 const cluster = new InitCluster();
 const { reader } = cluster;
@@ -21,15 +20,6 @@ const SERVER = `
   const ask = () => fetch('http://${HOST}/crash/json?poll=1').then((reply) => reply.text(), () => '');
   require('http').createServer((_, response) => response.end()).listen(process.env.PORT);
   setInterval(async () => (await ask()) && crash(), 1000);`;
-
-/** Lets the hosts' copy of the watcher wait less than half as long, which saves minutes. */
-function hastenWatcher(): void {
-  const file = join(cluster.hosts.shared, 'server/doctor-watch.mjs');
-  const code = readFileSync(file, 'utf8');
-  const times = /POLL_MS=2e4,\s*HOLD_MS=75e3/;
-  if (!times.test(code)) throw new Error('the watcher has other times than this test expects');
-  writeFileSync(file, code.replace(times, 'POLL_MS=6e3,HOLD_MS=3e4'));
-}
 
 async function startNtfy(machine: string): Promise<void> {
   const serve = `${NTFY} serve --listen-http=${HOST} --cache-file=/run/ntfy.db`;
@@ -58,7 +48,7 @@ skipUnless(
 )('the notifications of a cluster with ACLs and TLS', () => {
   beforeAll(async () => {
     await cluster.start();
-    hastenWatcher();
+    hastenWatcher(cluster.hosts);
     await Promise.all([cluster.joinClient('client-1'), startNtfy('workstation')]);
     const project = writeFiles(createTempDirectory(), {
       'package.json': JSON.stringify({ name: 'shop', steppe: { cron: { sums: { at: '@yearly', run: 'false' } } } }),
@@ -112,8 +102,8 @@ skipUnless(
 
   test('tell of the end', async () => {
     await cluster.steppe('job stop -detach shop');
-    await untilStatus({ Findings: [{ Subject: expect.stringContaining('sums') }] });
-    expect((await told()).slice(2)).toEqual([expect.stringMatching(/^\[ended].*shop/)]);
+    await untilStatus({ Findings: [] });
+    expect((await told()).slice(2)).toEqual(Array(2).fill(expect.stringMatching(/^\[ended].*shop/)));
   });
 
   test('leave no job, policy or variable when they are turned off', async () => {

@@ -57,7 +57,7 @@ async function startReceiver(answer: (body: string, request: IncomingMessage) =>
   const { url } = await MockServer.start((request, response) => {
     void readBody(request, 100_000).then((body) => {
       const [status, headers, text] = answer(String(body), request);
-      response.writeHead(status, headers).end(text);
+      return response.writeHead(status, headers).end(text);
     });
   });
   return `${url}/sesame`;

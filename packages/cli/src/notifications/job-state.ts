@@ -1,9 +1,12 @@
 // The state of the watcher in a variable, which also says which allocation watches. Any other one stands by.
-import type { ApiClient, Variable } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import type { AllocationListStub, ApiClient, NodeListStub, Variable } from '@steppe/api';
 import { createHash } from 'node:crypto';
 import type { WatchStore } from '../doctor/watch/watch-region.js';
 import { readVariable, STATE_PATH } from './variables.js';
+
+/** A node that is lost with the leader is only unheard for five minutes, in which its allocations keep their status. */
+export const isRunning = ({ ClientStatus, NodeID }: AllocationListStub, nodes: readonly NodeListStub[]): boolean =>
+  ClientStatus === 'running' && nodes.some(({ ID, Unheard }) => ID === NodeID && Unheard !== true);
 
 export class JobState implements WatchStore {
   readonly #client: ApiClient;
@@ -41,12 +44,10 @@ export class JobState implements WatchStore {
     return this.#otherIn(await this.#read(signal).catch(() => undefined)) !== undefined;
   }
 
-  /** If the leader is lost with a node, the servers wait five minutes before they replace its allocations. */
   async #isAlive(id: string, signal: AbortSignal): Promise<boolean> {
     const [allocation] = await this.#client.get('/v1/allocations', { prefix: id }, { signal });
-    if (allocation?.ClientStatus !== 'running') return false;
-    const nodes = await unlessMissing(this.#client.get('/v1/nodes', { prefix: allocation.NodeID }, { signal }));
-    return nodes?.some(({ Status, Unheard }) => Status !== 'down' && Unheard !== true) === true;
+    if (allocation === undefined) return false;
+    return isRunning(allocation, await this.#client.get('/v1/nodes', { prefix: allocation.NodeID }, { signal }));
   }
 
   #otherIn(state: Variable | undefined): string | undefined {

@@ -18,7 +18,7 @@ import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 import { hostOf } from './delivery.js';
 import { formatOf } from './formats.js';
 import { readReceiver, RECEIVER_FLAGS } from './receiver-flags.js';
-import { createNotificationsClient, readOwnWatcher } from './stored-watcher.js';
+import { createNotificationsClient, readWatcher } from './stored-watcher.js';
 import { sendWatcherProgram, tryDelivery, type Trial } from './try-delivery.js';
 import { NOTIFICATIONS, writeSettings, type Settings } from './variables.js';
 import { WATCHER_POLICY, watcherJob, type Placement } from './watcher-job.js';
@@ -56,7 +56,7 @@ export const notificationsEnable = defineCommand({
 
 async function chooseSettings(client: ApiClient, { flags, io }: Context): Promise<Settings> {
   const given = await readReceiver(flags, io);
-  const earlier = (await readOwnWatcher(client)).settings;
+  const earlier = (await readWatcher(client)).settings;
   const skip = flags.skip?.flatMap((each) => each.split(/[\s,]+/)).filter(Boolean) ?? earlier?.skip ?? [];
   skippedChecks(skip);
   const webhook = given.webhook ?? earlier?.webhook;
@@ -102,12 +102,7 @@ async function tryNodes(trial: Trial, context: Context): Promise<Placement> {
 
 async function startWatcher(trial: Trial, placement: Placement): Promise<void> {
   const { client, io, program, settings } = trial;
-  const { job, isTrusted, allocations } = await readOwnWatcher(client);
-  const [stranger] = isTrusted ? [] : allocations;
-  if (stranger !== undefined)
-    throw new Error(
-      `The allocation ${stranger.ID.slice(0, 8)} in the namespace ${NOTIFICATIONS} would get the policy of the watcher. Stop its job, and try again when it has ended.`,
-    );
+  const { job } = await readWatcher(client);
   const index = await writeSettings(client, NOTIFICATIONS, settings);
   await applyJobPolicy(client, NOTIFICATIONS, WATCHER_POLICY);
   await registerJob(client, { Job: watcherJob(program, placement, index) }, job?.JobModifyIndex ?? 0);

@@ -9,7 +9,7 @@ import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { hostOf } from './delivery.js';
 import { findingJson } from './formats.js';
 import { criticalFirst } from './notice-text.js';
-import { createNotificationsClient, NOT_ENABLED, readOwnWatcher } from './stored-watcher.js';
+import { createNotificationsClient, NOT_ENABLED, readWatcher } from './stored-watcher.js';
 import { FAILURE_PATHS, NOTIFICATIONS, readVariable } from './variables.js';
 import { WATCHER_TASK } from './watcher-job.js';
 
@@ -21,14 +21,12 @@ export const notificationsStatus = defineCommand({
   help: 'Shows the settings of the notifications, whether their watcher runs, the findings that it has reported and that still hold, and the last failure of a delivery. Of each address, it shows only the host.',
   run: async ({ flags, io }) => {
     const client = createNotificationsClient({ flags, io });
-    const { settings, allocations, told } = await readOwnWatcher(client);
+    const { settings, running, told } = await readWatcher(client);
     if (settings === undefined) {
       io.writeOut(formatted(flags, { Enabled: false }) ?? `${NOT_ENABLED}\n`);
       return 0;
     }
-    const [watcher, standby] = allocations.filter(
-      (each) => each.ClientStatus === 'running' && each.TaskStates?.[WATCHER_TASK]?.State === 'running',
-    );
+    const [watcher, standby] = running.filter((each) => each.TaskStates?.[WATCHER_TASK]?.State === 'running');
     const findings = criticalFirst(heldFindings(told));
     const status = {
       Enabled: true,

@@ -1,6 +1,6 @@
 import { oneLine } from '@steppe/values/internal';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { createNotificationsClient, NOT_ENABLED, readOwnWatcher } from './stored-watcher.js';
+import { createNotificationsClient, NOT_ENABLED, readWatcher } from './stored-watcher.js';
 import { sendWatcherProgram, tryDelivery } from './try-delivery.js';
 
 export const notificationsTest = defineCommand({
@@ -9,12 +9,12 @@ export const notificationsTest = defineCommand({
   help: 'Sends a test message, and a ping if one is set, from the node on which the watcher runs.',
   run: async ({ flags, io }) => {
     const client = createNotificationsClient({ flags, io });
-    const { settings, allocations } = await readOwnWatcher(client);
+    const { settings, running } = await readWatcher(client);
     if (settings === undefined) throw new Error(NOT_ENABLED);
-    const running = allocations.find(({ ClientStatus }) => ClientStatus === 'running');
-    if (running === undefined) throw new Error('The watcher does not run; see `steppe notifications status`.');
+    const [watcher] = running;
+    if (watcher === undefined) throw new Error('The watcher does not run; see `steppe notifications status`.');
     const trial = { client, io, settings, program: await sendWatcherProgram(client) };
-    if (await tryDelivery(trial, { ID: running.NodeID, Name: running.NodeName })) return 0;
-    throw new Error(`The node ${oneLine(running.NodeName)} cannot run the test, because it is full or not eligible.`);
+    if (await tryDelivery(trial, { ID: watcher.NodeID, Name: watcher.NodeName })) return 0;
+    throw new Error(`The node ${oneLine(watcher.NodeName)} cannot run the test, because it is full or not eligible.`);
   },
 });

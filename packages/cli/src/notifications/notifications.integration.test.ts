@@ -1,12 +1,21 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import type { ApiClient, Job, JobInput } from '@steppe/api';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { Shop } from '../testing/shop.js';
 import { JobState } from './job-state.js';
+import { WATCHER_PROGRAM } from './try-delivery.js';
 import { NOTIFICATIONS, readSettings, writeSettings } from './variables.js';
 
-const ENABLE = 'notifications enable -webhook=https://ntfy.sh/sesame';
+const ENABLE = 'notifications enable -webhook=https://hook.example/sesame';
 const OWN = { id: NOTIFICATIONS, namespace: NOTIFICATIONS };
 const { signal } = new AbortController();
+
+// Outside of a bundle, the program is this package with all its dependencies, which take seconds to pack.
+jest.replaceProperty(
+  WATCHER_PROGRAM,
+  'from',
+  `file://${writeFiles(createTempDirectory(), { 'doctor-watch.mjs': '' })}/`,
+);
 
 /** Nothing runs on its node, so nothing is sent: a test chooses what the trial prints. */
 async function createRegion(): Promise<{ readonly shop: Shop; readonly client: ApiClient }> {
@@ -25,7 +34,10 @@ const pathsOf = async (client: ApiClient): Promise<readonly string[]> =>
 test('keeps the settings that are not given, and restarts the watcher only for a change', async () => {
   const { shop, client } = await createRegion();
   shop.environment['STEPPE_PING'] = 'https://ping.example/sesame';
-  const first = await shop.succeed('notifications enable -webhook-file=- -skip=security', 'https://ntfy.sh/sesame\n');
+  const first = await shop.succeed(
+    'notifications enable -webhook-file=- -format=ntfy -skip=security',
+    'https://hook.example/sesame\n',
+  );
   shop.environment['STEPPE_PING'] = undefined;
   await shop.succeed('notifications enable');
   expect((await jobOf(shop)).Version).toBe(0);
@@ -33,9 +45,11 @@ test('keeps the settings that are not given, and restarts the watcher only for a
   expect(JSON.parse(status.out)).toMatchObject({ Format: 'ntfy', PingHost: 'ping.example', Skip: ['security'] });
   expect(JSON.stringify([first.out, status.out, await jobOf(shop)])).not.toContain('sesame');
 
-  await shop.succeed(`notifications enable -webhook=https://other.example/ -ping= -skip= -node=${shop.node.id}`);
+  await shop.succeed('notifications enable -webhook=https://other.example/ -ping= -skip=');
+  expect(await client.get('/v1/job/{id}/allocations', OWN)).toHaveLength(2);
+  await shop.succeed(`notifications enable -node=${shop.node.id}`);
   expect(await readSettings(client, NOTIFICATIONS)).toMatchObject({ format: 'json', ping: '', skip: [] });
-  expect(await jobOf(shop)).toMatchObject({ Version: 1, Constraints: [{}, { RTarget: shop.node.id }] });
+  expect(await jobOf(shop)).toMatchObject({ Version: 2, Constraints: [{}, { RTarget: shop.node.id }] });
 
   await shop.succeed('notifications disable');
   expect([shop.jobIds(), await policiesOf(shop), await pathsOf(client)]).toEqual([[], [], []]);
@@ -49,13 +63,13 @@ test('a failed test leaves the working settings', async () => {
     for (const line of ['notifications test', `${ENABLE}-2`])
       expect(await shop.run(line)).toMatchObject({ code: 1, error: expect.stringContaining('The test has failed') });
   }
-  expect(await readSettings(client, NOTIFICATIONS)).toMatchObject({ webhook: 'https://ntfy.sh/sesame' });
+  expect(await readSettings(client, NOTIFICATIONS)).toMatchObject({ webhook: 'https://hook.example/sesame' });
   expect([shop.jobIds(), await pathsOf(client)]).toEqual([[NOTIFICATIONS], [`nomad/jobs/${NOTIFICATIONS}`]]);
 });
 
 test.each([
   ['notifications enable', 'Name the receiver'],
-  ['notifications enable -webhook=ntfy.sh/sesame', '-webhook must be one address'],
+  ['notifications enable -webhook=hook.example/sesame', '-webhook must be one address'],
   [`${ENABLE} -ping=ftp://host/sesame`, '-ping must be one address'],
   [`${ENABLE} -format=mail`, '-format must be one of'],
   [`${ENABLE} -skip=nothing`, 'there is no check'],
@@ -87,13 +101,15 @@ describe('what somebody else has put into the namespace', () => {
     return region;
   }
 
-  test('gets no policy, even while it stops', async () => {
+  test('gets no policy, and neither does a child that outlives it', async () => {
     const { shop, client } = await withNamespace();
-    await client.put('/v1/jobs', {}, { Job: planted });
+    shop.node.batch = 'running';
+    await client.put('/v1/jobs', {}, { Job: { ...planted, Type: 'batch', ParameterizedJob: {} } });
     expect((await shop.run(ENABLE)).error).toContain('is not trusted');
-    shop.node.lingers = true;
-    await client.delete('/v1/job/{id}', { id: NOTIFICATIONS, purge: true });
-    expect((await shop.run(ENABLE)).error).toContain('would get the policy');
+    await client.put('/v1/job/{id}/dispatch', OWN, {});
+    await shop.server.settle();
+    await client.delete('/v1/job/{id}', { ...OWN, purge: true });
+    expect((await shop.run(ENABLE)).error).toContain('is not trusted');
     expect(await policiesOf(shop)).toEqual([]);
   });
 

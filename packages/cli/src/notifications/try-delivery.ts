@@ -15,8 +15,10 @@ export interface Trial {
   readonly settings: Settings;
 }
 
+export const WATCHER_PROGRAM = { packageName: '@steppe/cli', name: 'doctor-watch', from: import.meta.url };
+
 export const sendWatcherProgram = (client: ApiClient): Promise<ShippedProgram> =>
-  sendProgram(client, listProgram({ packageName: '@steppe/cli', name: 'doctor-watch', from: import.meta.url }));
+  sendProgram(client, listProgram(WATCHER_PROGRAM));
 
 /** @returns false if the node has no room for the trial @throws an `Error` if it cannot deliver */
 export async function tryDelivery(
