@@ -83,7 +83,6 @@ const JOB = lenient.object({
   ChildID: text,
   DeploymentID: text,
   Group: text,
-  JobStatus: text,
   Periodic: lenient.flag,
   SubmitTime: untrusted.number,
 });

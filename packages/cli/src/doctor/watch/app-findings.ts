@@ -1,26 +1,22 @@
 // What the health of apps adds to doctor's findings. Each is about one job, so that a fault which both find is told once.
-import type { App, JobHealth } from '@steppe/api';
+import type { App } from '@steppe/api';
 import { judgeApp } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
-import { cronId, stepId } from '@steppe/domain/apps/internal';
+import { cronId } from '@steppe/domain/apps/internal';
 import type { Finding } from '../checks/check.js';
 import { jobSubject } from '../checks/job-checks.js';
-import type { HealthRow } from '../facts/region-reader.js';
 import { knownParts } from './safe-reason.js';
 
 /** A release that was reverted stands until the next one, and must not hide a later fault of its job. */
 export const RELEASE = 'release';
 
-/** @param rows - by their subjects */
-export function appFindings(app: App, rows: ReadonlyMap<string, HealthRow>): readonly Finding[] {
+/** Without the health of jobs, `judgeApp` finds only what doctor does not. */
+export function appFindings(app: App): readonly Finding[] {
   const { Name: name, Namespace: namespace } = app;
-  const step = rows.get(jobSubject({ namespace, id: stepId(name) }));
-  // Doctor finds the jobs that need attention, but not a step that runs for too long.
-  const jobs = new Map(step?.JobStatus === 'running' ? [[step.ID, runningJob(step)]] : []);
   const Releases = app.Releases.map((release) => ({ ...release, Description: knownParts(release.Description) }));
   const remedy = `\`steppe app status -namespace=${shellWord(namespace)} -name=${shellWord(name)}\` shows more.`;
   const find = (id: string, kind: string, CronTasks: App['CronTasks'] = []): readonly Finding[] =>
-    judgeApp({ ...app, Releases, CronTasks }, jobs)
+    judgeApp({ ...app, Releases, CronTasks }, new Map())
       .Problems.filter(({ Kind }) => Kind === kind)
       .map(({ Message: cause }) => ({
         severity: 'warning',
@@ -31,20 +27,8 @@ export function appFindings(app: App, rows: ReadonlyMap<string, HealthRow>): rea
       }));
   return [
     ...(app.Stopped ? [] : find(name, RELEASE)),
-    ...find(stepId(name), 'release-step'),
     ...app.CronTasks.flatMap((task) =>
       find(cronId(name, task.Name), 'cron', [{ ...task, Problem: task.Problem && 'the servers refuse its job' }]),
     ),
   ];
 }
-
-const runningJob = ({ ID, Namespace, SubmitTime }: HealthRow): JobHealth => ({
-  ID,
-  Namespace,
-  SubmitTime,
-  JobStatus: 'running',
-  ParentID: '',
-  Reason: '',
-  Status: 'healthy',
-  Type: 'batch',
-});

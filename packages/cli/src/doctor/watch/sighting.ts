@@ -36,13 +36,7 @@ const HOLDS: Readonly<Record<string, number>> = {
 };
 /** These end by themselves, or as another finding. */
 const WORK_IN_PROGRESS = new Set(['jobs.deploying', 'nodes.draining']);
-/** One fault moves between the checks of a family. */
-const FAMILIES = [
-  /^jobs\.(?:volumes|failing|blocked|degraded|deploying|app-status)$/,
-  /^nodes\.(?:unheard|down)$/,
-  /^region\.(?:connection|leader)$/,
-] as const;
-const [JOB, NODE, SIGHT] = ['0', '1', '2'];
+const [JOB, NODE, SIGHT] = ['job', 'node', 'sight'];
 /** Their kinds are separate problems. Those of other checks are stages of one. */
 const WITH_SEPARATE_KINDS = new Set(['security.isolation', 'nodes.disks', 'servers.schedulers']);
 /** After a colon, their causes quote plugins, container engines, restic or configuration files. */
@@ -50,10 +44,12 @@ const QUOTING = /^(?:csi\.|nodes\.drivers|machine\.config|jobs\.backups)/;
 /** Without these, the watcher does not see the region. */
 const ESSENTIAL = new Set(['region.leader', 'nodes.down', 'jobs.failing']);
 
-const familyOf = (check: string): string => {
-  const at = FAMILIES.findIndex((family) => family.test(check));
-  return at < 0 ? check : `${at}`;
-};
+/** One fault moves between the checks of a family. */
+function familyOf(check: string): string {
+  if (/^jobs\.(?:volumes|failing|blocked|degraded|deploying|app-status)$/.test(check)) return JOB;
+  if (check === 'nodes.unheard' || check === 'nodes.down') return NODE;
+  return check === 'region.connection' || check === 'region.leader' ? SIGHT : check;
+}
 
 const isPlanned = ({ Drain, LastDrain, SchedulingEligibility, StatusDescription }: NodeListStub): boolean =>
   Drain || (Boolean(LastDrain) && SchedulingEligibility === 'ineligible') || StatusDescription.includes(RESTART_NOTICE);
@@ -76,7 +72,7 @@ export function sight(look: Look, skipped: ReadonlySet<string>): Sighting & { re
   const outcomes = [
     // The region's own checks tell whether the watcher sees it, so they cannot be skipped.
     ...runChecks(look, new Set([...skipped].filter((check) => familyOf(check) !== SIGHT))),
-    { id: 'jobs.app-status', outcomes: apps.flatMap((app) => appFindings(app, rows)) },
+    { id: 'jobs.app-status', outcomes: apps.flatMap(appFindings) },
   ].flatMap(({ id, outcomes: some }) => some.map((outcome) => ({ ...outcome, check: id })));
   const gaps = outcomes.filter((outcome) => 'reason' in outcome);
   const found = outcomes.filter((outcome) => 'severity' in outcome);
@@ -105,12 +101,10 @@ function findOutage(
   const outage = found.find(({ check }) => familyOf(check) === SIGHT);
   if (outage !== undefined) {
     const { check, subject, cause } = outage;
+    const remedy = filledRemedy(outage);
+    if (subject !== REGION) return blindness(`Its watcher asks ${subject}. ${cause}`, remedy, check);
     // A server that answers without a leader is no mere restart.
-    const holdMs = subject === REGION ? HOLD_MS : BLIND_MS;
-    return {
-      ...blindness(subject === REGION ? cause : `Its watcher asks ${subject}. ${cause}`, filledRemedy(outage), check),
-      holdMs,
-    };
+    return { ...blindness(cause, remedy, check), holdMs: HOLD_MS };
   }
   const isMute = region.agents.every(({ diagnostics }) => 'missing' in diagnostics);
   const gap = gaps.find(

@@ -1,7 +1,6 @@
 import type { ApiClient, App } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { askCertificate, certificateProblem, readIngress, type DomainFacts } from '@steppe/apps/internal';
-import { mapLimit } from '@steppe/runtime/internal';
 import { INGRESS_JOB, isIngress } from '@steppe/domain/internal';
 import { json } from 'node:stream/consumers';
 import { expiryFindings } from '../checks/expiry-findings.js';
@@ -124,14 +123,12 @@ export class WatchReader extends RegionReader {
       askedMs(name) <= changedMs ||
       certificateProblem(valueOf(kept.get(name)?.value.validity ?? { value: null }) ?? null, Date.now()) !== undefined;
     const due = served.filter((name) => askedMs(name) < this.#nowMs && isDoubtful(name));
-    await mapLimit(
-      due.toSorted((a, b) => askedMs(a) - askedMs(b)).slice(0, MAX_HANDSHAKES),
-      MAX_HANDSHAKES,
-      async (name) => {
-        const validity = await this.deadline.attempt(({ signal }) => askCertificate(view.Address, name, signal));
-        kept.set(name, this.#keep({ source: 'acme', error: undefined, ...kept.get(name)?.value, validity }));
-      },
-    );
+    const ask = async (name: string): Promise<void> => {
+      const validity = await this.deadline.attempt(({ signal }) => askCertificate(view.Address, name, signal));
+      kept.set(name, this.#keep({ ...(kept.get(name)?.value ?? UNASKED), validity }));
+    };
+    const oldestFirst = due.toSorted((a, b) => askedMs(a) - askedMs(b));
+    await Promise.all(oldestFirst.slice(0, MAX_HANDSHAKES).map(ask));
     const certificates = served.map((name): [string, Certificate] => [name, kept.get(name)?.value ?? UNASKED]);
     return { ...this.#last.ingress?.value, ...view, certificates: Object.fromEntries(certificates) };
   }

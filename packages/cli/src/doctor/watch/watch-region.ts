@@ -1,3 +1,4 @@
+import type { ApiClient } from '@steppe/api';
 import type { ConnectionOptions } from '@steppe/api/node';
 import type { Clock } from '@steppe/runtime';
 import { Duty, withDeadline } from '@steppe/runtime/internal';
@@ -89,11 +90,10 @@ export class Watcher {
     if (signal.aborted) return;
     const { state, due } = advance(this.#state, sighting, nowMs);
     this.#state = state;
-    if (
-      due !== undefined &&
-      (await this.#attempt('send a notice', () => send({ region: this.#region, ...due.notice }, signal)))
-    )
-      this.#state = due.delivered;
+    if (due !== undefined) {
+      const notice = { region: this.#region, ...due.notice };
+      if (await this.#attempt('send a notice', () => send(notice, signal))) this.#state = due.delivered;
+    }
     const text = encodeState(this.#state);
     // A stop must not keep it from saving what it has just told.
     const save = (): Promise<void> => withDeadline({ clock, timeoutMs: LOOK_MS }, (limit) => store.save(text, limit));
@@ -136,25 +136,15 @@ export class Watcher {
     const { inspectMachine, clock } = this.#options;
     const deadline = new Deadline(LOOK_MS);
     let reader: WatchReader | undefined;
+    const readerFor = (client: ApiClient): WatchReader =>
+      (reader = new WatchReader(client, deadline, { memory: this.#memory, nowMs }));
     const [machine, region] = await Promise.all([
       inspectMachine?.(deadline) ?? NO_MACHINE,
-      collectRegionFacts(
-        this.#connection,
-        {
-          allNodes: true,
-          readerFor: (client) => (reader = new WatchReader(client, deadline, { memory: this.#memory, nowMs })),
-        },
-        deadline,
-      ),
+      collectRegionFacts(this.#connection, { allNodes: true, readerFor }, deadline),
     ]);
     this.#region ||= region.agents.flatMap(({ settings }) => valueOf(settings)?.region ?? [])[0] ?? '';
-    return {
-      nowMs: clock.now(),
-      machine,
-      region,
-      health: reader?.health ?? [],
-      records: reader?.records ?? { value: [] },
-    };
+    const { health = [], records = { value: [] } } = reader ?? {};
+    return { nowMs: clock.now(), machine, region, health, records };
   }
 
   /** @returns whether it has succeeded */
