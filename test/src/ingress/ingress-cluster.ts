@@ -55,6 +55,11 @@ export class IngressCluster extends InitCluster {
     return this.reader.on('workstation', line);
   }
 
+  async stopAgent(machines: string, program = 'steppe'): Promise<void> {
+    await this.reader.on(machines, `AGENT=$(cat /var/lib/${program}/agent.pid); kill -INT $AGENT`);
+    await eventually(() => this.reader.refused(machines, `grep -qs '^State:.[^Z]' /proc/$AGENT/status`));
+  }
+
   /** Calls an instance from a machine of the region, because its port is private. */
   callInstance(target: string): Promise<string> {
     return this.reader.on('server-1', `env curl -sSf -m 100 http://${target}`);

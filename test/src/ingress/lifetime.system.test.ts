@@ -12,11 +12,6 @@ const steppe = (line: string) => cluster.steppe(line);
 const serving = async (work: () => Promise<unknown>) => expect(await cluster.during('shop', work)).toEqual(['two']);
 const nodeId = async (name: string) => new RegExp(`^(\\w+) .* ${name} `, 'm').exec(await steppe('node status'))?.[1];
 
-async function stopAgent(machines: string) {
-  await reader.on(machines, 'AGENT=$(cat /var/lib/steppe/agent.pid); kill -INT $AGENT');
-  await eventually(() => reader.refused(machines, `grep -qs '^State:.[^Z]' /proc/$AGENT/status`));
-}
-
 skipUnless(
   describe,
   reason === undefined,
@@ -103,7 +98,7 @@ skipUnless(
   test('serves through a rolling restart of the servers, and is idle afterwards', async () => {
     await serving(async () => {
       for (const server of ['server-1', 'server-2', 'server-3']) {
-        await stopAgent(server);
+        await cluster.stopAgent(server);
         await reader.on(server, 'steppe start');
         await reader.on('workstation', 'steppe var put -force restarted a=b');
       }
@@ -116,7 +111,7 @@ skipUnless(
 
   test('keeps its routes without servers, also when its programs restart', async () => {
     await serving(async () => {
-      await stopAgent('server');
+      await cluster.stopAgent('server');
       await reader.on('client-1', `kill -9 $(ss -xlp | sed -n 's/.*catalog.sock.*pid=\\([0-9]*\\).*/\\1/p')`);
     });
     await reader.on('client-1', 'pkill -9 -x traefik');

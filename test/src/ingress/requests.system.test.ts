@@ -30,9 +30,9 @@ const untilLogged = (team: string, text: string | RegExp): Promise<string> =>
     return lines;
   });
 
-/** Only the controller has the agent's socket. */
-async function findController(): Promise<string> {
-  const sockets = await cluster.reader.on('client-1', 'ss -xlp | grep request-log.sock');
+/** The process of the ingress that listens on an address. */
+async function findListener(address: string): Promise<string> {
+  const sockets = await cluster.reader.on('client-1', `ss -xtlnp | grep '${address}'`);
   return /pid=(\d+)/.exec(sockets)?.[1] ?? '';
 }
 
@@ -131,7 +131,7 @@ skipUnless(
   });
 
   test('serves while the controller hangs, and then says that requests are missing', async () => {
-    const pid = await findController();
+    const pid = await findListener('request-log.sock');
     await cluster.reader.on('client-1', `kill -STOP ${pid}`);
     expect(await flood('blue', 3_000)).toBe(3_000);
     expect(await statusOf('blue')).toMatchObject({
@@ -147,7 +147,7 @@ skipUnless(
     const follow = `steppe app logs -requests -f -n=1 -name=shop -namespace=red -token=${tokens.get('red')}`;
     const pid = await cluster.run(`(setsid ${follow} > /run/followed 2>&1 & echo $!)`);
     await eventually(async () => expect(await cluster.run('env cat /run/followed')).toContain('/later'));
-    await cluster.reader.on('client-1', `kill -KILL ${await findController()}`);
+    await cluster.reader.on('client-1', `kill -KILL ${await findListener('request-log.sock')}`);
     await eventually(async () => {
       await cluster.visit('red/restarted');
       expect(await cluster.run('env cat /run/followed')).toMatch(/may be missing here[^]+\/restarted/);
@@ -155,9 +155,11 @@ skipUnless(
     await cluster.run(`kill ${pid}`);
   });
 
-  test('keeps its lines while the agent restarts', async () => {
-    await cluster.reader.on('client-1', 'systemctl restart steppe-worker');
-    await untilLogged('red', '/restarted');
+  test('keeps its lines while the agent and the proxy restart', async () => {
+    await cluster.stopAgent('client-1', 'steppe-worker');
+    await cluster.steppe('start', 'client-1');
+    await cluster.reader.on('client-1', `kill -KILL ${await findListener(':443 ')}`);
+    await untilLogged('red', /may be missing[^]+\/restarted/);
   });
 
   test('counts the 503 of an app without a healthy instance as its failure', async () => {

@@ -80,7 +80,6 @@ function Loaded({ app, live, healths }: LoadedProps) {
       facts={[
         ['Domains', <Domains key="domains" of={app.Domains} />],
         ['Serving', Serving === null || Stopped ? undefined : `v${Serving}`],
-        ['Requests', traffic],
         ['Namespace', Namespace],
         [
           'Job',
@@ -90,6 +89,7 @@ function Loaded({ app, live, healths }: LoadedProps) {
             </Link>
           ) : undefined,
         ],
+        ['Requests', traffic],
       ]}
     >
       <Shown live={live}>
