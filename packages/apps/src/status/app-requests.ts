@@ -1,5 +1,7 @@
 // What the ingress has logged of an app's requests.
 import { UnexpectedResponse, type ApiClient, type AppRequests, type AppTraffic } from '@steppe/api';
+import { SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { appError } from '../errors.js';
@@ -18,8 +20,9 @@ export async function readTraffic(
   if (RequestLog.AllocID === '') return { Traffic: null, TrafficProblem: NOT_RUNNING };
   try {
     const target = { id: RequestLog.AllocID, app: name };
-    const signal = AbortSignal.timeout(10_000);
-    const Traffic = await client.get('/v1/steppe/client/ingress/{id}/traffic/{app}', target, { signal });
+    const Traffic = await withDeadline({ clock: new SystemClock(), timeoutMs: 10_000 }, (signal) =>
+      client.get('/v1/steppe/client/ingress/{id}/traffic/{app}', target, { signal }),
+    );
     return { Traffic, TrafficProblem: '' };
   } catch (error) {
     const isUnrouted = error instanceof UnexpectedResponse && error.code === 'REQUEST_LOG_APP_UNKNOWN';
