@@ -3,7 +3,7 @@ import { isAbsolute } from 'node:path';
 
 const REQUIRED_FOR_S3 = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] as const;
 /** The variables with which restic reaches the storage. */
-export const CREDENTIAL_VARIABLES: readonly string[] = [...REQUIRED_FOR_S3, 'AWS_SESSION_TOKEN', 'AWS_DEFAULT_REGION'];
+const CREDENTIAL_VARIABLES = [...REQUIRED_FOR_S3, 'AWS_SESSION_TOKEN', 'AWS_DEFAULT_REGION'];
 
 /** A restic repository, with all that opens it. */
 export interface Repository {

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import * as v from 'valibot';
-import { checkRepository, type Repository } from './repository.js';
+import type { Repository } from './repository.js';
 import { streamRestic, type Chunks, type ResticOptions } from './restic-process.js';
 
 const OPEN_TIMEOUT_MS = 30_000;
@@ -50,7 +50,6 @@ export class Restic {
 
   /** Checks the address, the credentials and the passphrase, which needs no write access. */
   static async open(repository: Repository, options: Options): Promise<Restic> {
-    checkRepository(repository);
     const restic = new Restic(repository, options);
     const reason = (): Error => new Error(`it has not answered within ${OPEN_TIMEOUT_MS / 1_000} seconds`);
     const deadline = { clock: new SystemClock(), timeoutMs: OPEN_TIMEOUT_MS, reason, signals: [options.signal] };

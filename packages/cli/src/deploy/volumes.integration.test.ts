@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { writeFiles } from '@steppe/testing';
 import { gzipSync } from 'node:zlib';
+import { describeRecovery } from '../machine/recovery-commands.js';
 import { broken, denied, refusal, Shop } from '../testing/shop.js';
 
 const DATA = 'steppe-shop--data';
@@ -100,6 +101,11 @@ test('a restore replaces only the volume of a removed node, and nothing starts b
   const heir = await shop.server.addNode();
   heir.batch = 'running';
   await shop.node.setStatus('down');
+  expect((await describeRecovery(shop.api, [shop.node.id])).match(/steppe .*/g)).toEqual([
+    'steppe app stop -name=shop',
+    'steppe app volume restore -name=shop -new-volumes data FILE',
+    'steppe app start -name=shop',
+  ]);
   await shop.succeed('app stop');
   await expectAllRefuse(shop, 'may return with newer data', [restore]);
   await shop.api.put('/v1/node/{id}/evict', { id: shop.node.id });

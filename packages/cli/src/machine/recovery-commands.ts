@@ -5,6 +5,7 @@ import { shellWord } from '@steppe/command-line';
 import { INGRESS_JOB, parseAppVolume } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
 import { BACKUPS_JOB } from '../backups/stored-secrets.js';
+import { NOTIFICATIONS } from '../notifications/variables.js';
 
 const flag = (name: string, value: string): string => ` -${name}=${shellWord(oneLine(value))}`;
 const namespaceFlag = (namespace: string): string => (namespace === 'default' ? '' : flag('namespace', namespace));
@@ -12,11 +13,12 @@ const namespaceFlag = (namespace: string): string => (namespace === 'default' ? 
 export const isPinnedTo = (job: Job | undefined, nodeIds: readonly string[]): boolean =>
   job?.Stop === false && job.Constraints?.some(({ RTarget }) => nodeIds.includes(RTarget)) === true;
 
-/** What brings back the apps, the ingress and the backups of nodes that are removed. Empty if they had none of these. */
+/** What brings back the apps and built-in jobs of nodes that are removed. Empty if they had none. */
 export async function describeRecovery(client: ApiClient, lost: readonly string[]): Promise<string> {
-  const [ingress, backups, nodes] = await Promise.all([
+  const [ingress, backups, watcher, nodes] = await Promise.all([
     unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
     unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB)),
+    unlessMissing(client.get('/v1/job/{id}', { id: NOTIFICATIONS, namespace: NOTIFICATIONS })),
     client.get('/v1/nodes'),
   ]);
   const live = nodes.filter(({ ID, Status }) => Status === 'ready' && !lost.includes(ID));
@@ -27,6 +29,7 @@ export async function describeRecovery(client: ApiClient, lost: readonly string[
     ...(await appCommands(client, lost, backups?.Stop === false)),
     ...(isPinnedTo(ingress, lost) ? [`steppe ingress enable${namespaceFlag(served)}${node}`] : []),
     ...(isPinnedTo(backups, lost) ? ['steppe backups enable'] : []),
+    ...(isPinnedTo(watcher, lost) ? [`steppe notifications enable${node}`] : []),
   ];
   if (commands.length === 0) return '';
   return [
@@ -37,29 +40,19 @@ export async function describeRecovery(client: ApiClient, lost: readonly string[
 }
 
 async function appCommands(client: ApiClient, lost: readonly string[], hasBackups: boolean): Promise<string[]> {
+  const restores = new Map<string, { readonly isStopped: boolean; readonly lines: readonly string[] }>();
   const volumes = await client.get('/v1/volumes', { type: 'host', namespace: '*' });
-  const commands: string[] = [];
-  for (const { Name: id, Namespace: namespace } of (await unlessMissing(
-    client.get('/v1/steppe/apps', { namespace: '*' }),
-  )) ?? []) {
-    const own = volumes.filter(
-      ({ Name, Namespace, NodeID }) =>
-        Namespace === namespace && lost.includes(NodeID) && parseAppVolume(Name)?.app === id,
-    );
-    const job = own.length === 0 ? undefined : await unlessMissing(client.get('/v1/job/{id}', { id, namespace }));
-    const sources = job?.TaskGroups?.flatMap(({ Volumes }) => Object.values(Volumes ?? {}).map(({ Source }) => Source));
+  for (const { Name, Namespace: namespace, NodeID } of volumes) {
+    const { app: id, name = '' } = parseAppVolume(Name) ?? {};
+    if (id === undefined || !lost.includes(NodeID)) continue;
+    const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace }));
+    if (job?.TaskGroups?.some(({ Volumes }) => Volumes?.[Name] !== undefined) !== true) continue;
     const app = `${namespaceFlag(namespace)}${flag('name', id)}`;
-    const restores = own
-      .filter(({ Name }) => sources?.includes(Name))
-      .map(({ Name }) => shellWord(oneLine(parseAppVolume(Name)?.name ?? '')))
-      .map(
-        (name) =>
-          `steppe app volume restore${app} -new-volumes ${hasBackups ? `-backup=latest ${name}` : `${name} FILE`}`,
-      );
-    if (restores.length === 0) continue;
-    commands.push(
-      ...(job?.Stop === true ? restores : [`steppe app stop${app}`, ...restores, `steppe app start${app}`]),
-    );
+    const source = hasBackups ? `-backup=latest ${shellWord(oneLine(name))}` : `${shellWord(oneLine(name))} FILE`;
+    const lines = [...(restores.get(app)?.lines ?? []), `steppe app volume restore${app} -new-volumes ${source}`];
+    restores.set(app, { isStopped: job.Stop, lines });
   }
-  return commands;
+  return [...restores].flatMap(([app, { isStopped, lines }]) =>
+    isStopped ? lines : [`steppe app stop${app}`, ...lines, `steppe app start${app}`],
+  );
 }
