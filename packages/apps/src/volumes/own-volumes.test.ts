@@ -66,7 +66,7 @@ test('the advice for a lost volume quotes its name', () => {
   const source = 'steppe-shop--$(id)';
   const versions = [{ ...JOB, TaskGroups: [{ Volumes: { data: { Source: source } } }] }];
   const app = appWith({ versions, spec: specWith(source) });
-  expect(() => judgeVolumes(app, specWith(source), { allowsNew: false })).toThrow(`-replace '${source}' FILE`);
+  expect(() => judgeVolumes(app, specWith(source), { allowsNew: false })).toThrow(`-new-volumes '${source}' FILE`);
 });
 
 test('only new volumes have names that differ between namespaces', () => {

@@ -37,7 +37,7 @@ skipUnless(
     await expect(restic.store('a.tar', chunksOf(CONTENT, new Error('cut off')))).rejects.toThrow('cut off');
     // This is what restic leaves when the process that feeds it is killed.
     await restic.run(
-      ['backup', '--tag=steppe,pair=1', '--stdin', '--stdin-filename=a.tar'],
+      ['backup', '--host=steppe', '--tag=steppe,pair=1', '--stdin', '--stdin-filename=a.tar'],
       chunksOf(Buffer.from('c')),
     );
     expect((await restic.list()).map(({ bytes }) => bytes)).toEqual([3, CONTENT.length]);
