@@ -59,7 +59,11 @@ const slackOf = ({ lockedSinceMs }: BackupRecord): number => (lockedSinceMs === 
 /** A run makes its result due when it begins. If it is killed, that shows as soon as it no longer runs. */
 export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): BackupProblem | undefined {
   const isRunning = runs.some(({ Status }) => Status === 'running');
-  return region && judgeBackup(region, nowMs, isRunning ? Infinity : slackOf(region));
+  const problem = region && judgeBackup(region, nowMs, isRunning ? Infinity : slackOf(region));
+  const isBlocked = problem !== undefined && runs.length > 0 && !isRunning;
+  return isBlocked
+    ? { ...problem, cause: 'A backup cannot be placed, because its node is absent or lacks room' }
+    : problem;
 }
 
 /** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */

@@ -73,13 +73,14 @@ export const backupsEnable = defineCommand({
 
     await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`');
     const program = await sendProgram(client, listJobProgram());
-    await requireRoom(client, trialJob(settings, program));
+    const trial = withSource(trialJob(settings, program));
+    await requireRoom(client, trial.Job);
     const isValid = stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
     const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
     const secrets = { repository, ca, token: isValid ? stored.token : await createToken(client) };
     try {
       io.writeOut(`Trying ${repository.url} from ${nodeName}\n`);
-      await tryOnNode(session, withSource(trialJob(settings, program)), secrets);
+      await tryOnNode(session, trial, secrets);
       await storeSecrets(client, BACKUPS_JOB.id, secrets);
     } finally {
       await deleteTokens(session, (await readStoredSecrets(client))?.token.accessor);

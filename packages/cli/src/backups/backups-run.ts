@@ -1,9 +1,15 @@
+import { awaitAllocation, awaitPlacement, hasEnded } from '@steppe/apps/internal';
+import { sleep, SystemClock } from '@steppe/runtime';
+import { oneLine } from '@steppe/values/internal';
+import { text } from 'node:stream/consumers';
+import { eventPrinter } from '../app/event-printer.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { readSettings } from './backups-job.js';
+import { BACKUP_TASK, readSettings } from './backups-job.js';
 import { NOT_ENABLED, openSession, type BackupsSession } from './backups-session.js';
-import { followRun } from './follow-run.js';
 import { BACKUPS_JOB } from './stored-secrets.js';
+
+const POLL_MS = 1_000;
 
 export const backupsRun = defineCommand({
   flags: CLIENT_FLAGS,
@@ -18,9 +24,40 @@ export const backupsRun = defineCommand({
 
 /** @returns the exit code */
 export async function runNow(session: BackupsSession): Promise<number> {
-  const { client, io } = session;
+  const code = await untilInterrupted(session.io, (signal) => launch(session, signal));
+  if (code === undefined)
+    session.io.writeError('The backup continues. `steppe backups status` will show its result.\n');
+  return code ?? 1;
+}
+
+async function launch({ client, io }: BackupsSession, signal: AbortSignal): Promise<number> {
+  const session = { client, report: eventPrinter(io), signal };
   const { EvalID } = await client.put('/v1/job/{id}/periodic/force', BACKUPS_JOB);
-  const isGood = await untilInterrupted(io, (signal) => followRun(session, EvalID, signal));
-  if (isGood === undefined) io.writeError('The backup continues. `steppe backups status` will show its result.\n');
-  return isGood === true ? 0 : 1;
+  const problem = await awaitPlacement(session, EvalID);
+  if (problem !== undefined)
+    throw new Error(
+      `The backup cannot be placed:\n${problem}\nIt starts when its node has room. \`steppe backups enable\` replaces a lost node, and -node chooses another.`,
+    );
+  const { JobID } = await client.get('/v1/evaluation/{id}', { id: EvalID });
+  const { ID: id } = await awaitAllocation(session, JobID, (all) => all[0]);
+  const ending = awaitAllocation(session, JobID, (all) => all.find(hasEnded));
+  let offset = 0;
+  for (let isOver = false; !isOver; ) {
+    isOver = Boolean(await Promise.race([ending, sleep(new SystemClock(), POLL_MS)]));
+    const query = { id, task: BACKUP_TASK, type: 'stdout', plain: true, offset } as const;
+    // There is no log before the task has started, and a later turn gets what this one misses.
+    const news = await client
+      .download('/v1/client/fs/logs/{id}', query, { signal })
+      .then(({ body }) => text(body))
+      .catch(() => '');
+    offset += Buffer.byteLength(news);
+    io.writeOut(news);
+  }
+  const { TaskStates, ClientDescription } = await ending;
+  const last = TaskStates?.[BACKUP_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));
+  const code = last?.Details?.['exit_code'];
+  if (code === '0' || (code === '2' && offset > 0)) return code === '0' ? 0 : 1;
+  throw new Error(
+    `The backup has ended early (${oneLine(last?.DisplayMessage ?? ClientDescription)}). If it has run out of memory, raise -memory of \`steppe backups enable\`.`,
+  );
 }

@@ -74,8 +74,10 @@ async function takeTurn(target: AppWithVolumes, run: AppsRun, turn: 'first' | 'l
     await run.record(target, { goodMs, volumes, failure: undefined, isShared: undefined });
   } catch (error) {
     const isOwn = error instanceof AppFailure;
-    if (turn === 'first' && (!isOwn || isSteppeError(error.cause, 'APP_NO_ROOM'))) return false;
-    const failure = isOwn ? `Its backup has failed. ${error.message}` : errorMessage(error);
+    const lacksRoom = isOwn && isSteppeError(error.cause, 'APP_NO_ROOM');
+    if (turn === 'first' && (!isOwn || lacksRoom)) return false;
+    const remedy = lacksRoom ? 'Make room for one more instance on its node, and in its namespace. ' : '';
+    const failure = isOwn ? `Its backup has failed. ${remedy}${error.message}` : errorMessage(error);
     await run.record(target, { failure: oneLine(failure), isShared: !isOwn });
   }
   return true;

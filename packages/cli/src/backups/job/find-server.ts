@@ -1,5 +1,6 @@
 // Only a server hands out the keys of the region, and only its own address carries the streams of volumes.
-import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import type { ApiClient } from '@steppe/api';
+import { statusOf } from '@steppe/api/internal';
 import { createClient } from '@steppe/api/node';
 import { pinnedCa } from '@steppe/certificates/internal';
 import { SystemClock } from '@steppe/runtime';
@@ -46,7 +47,7 @@ const readPin = (agent: ApiClient): Promise<string | undefined> =>
   agent.get('/v1/operator/ca/rotation', {}).then(
     ({ Replaces }) => Replaces,
     (error: unknown) => {
-      if (!(error instanceof UnexpectedResponse)) throw error;
+      if (statusOf(error) !== 400) throw error;
       return undefined;
     },
   );
@@ -64,8 +65,8 @@ async function tryServer(
     { signal },
   );
   const caCert = join(directory, 'ca.pem');
-  const trusted = (pin === undefined ? undefined : pinnedCa(CA, pin)) ?? ca;
-  if (trusted === '') throw new Error('its CA is unknown; run `steppe backups enable` with -address of a server');
+  const trusted = pin === undefined ? ca : pinnedCa(CA, pin);
+  if (!trusted) throw new Error('its CA is unknown; run `steppe backups enable` with -address of a server');
   await replaceFile(caCert, trusted);
   const options = { address, caCert, tlsServerName: `server.${region}.nomad`, token: token.secret };
   await createClient({ ...options, retries: 0 }, {}).get('/v1/acl/token/self', {}, { signal });

@@ -6,7 +6,7 @@ import { valueOf } from '../facts/fact.js';
 import { given, type Check, type Facts, type Finding } from './check.js';
 
 const OF_THE_RUN =
-  'Remove the cause; `steppe job status -namespace=steppe.backups backups` shows the runs. `steppe backups enable` tries the repository, and replaces a lost node. Then run `steppe backups run`.';
+  'Remove the cause; `steppe job status -namespace=steppe.backups backups` shows the runs. `steppe backups enable` tries the repository, replaces a lost node, and takes another as -node. Then run `steppe backups run`.';
 const OF_THE_APP =
   'Remove the cause, and run `steppe backups run`. `steppe app volume save` shows what the "backup" command of an app prints.';
 
