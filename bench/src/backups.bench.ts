@@ -59,8 +59,8 @@ export async function run(): Promise<string> {
   try {
     await cluster.start();
     await secondsOf(steppe('deploy', writeFiles(createTempDirectory(), PROJECT)));
-    const [{ ID, NodeID }] = (await server.json('/v1/volumes?type=host')) as [{ ID: string; NodeID: string }];
-    const { HostPath } = (await server.json(`/v1/volume/host/${ID}`)) as { HostPath: string };
+    const [{ ID, NodeID }] = await server.json<[{ ID: string; NodeID: string }]>('/v1/volumes?type=host');
+    const { HostPath } = await server.json<{ HostPath: string }>(`/v1/volume/host/${ID}`);
     await secondsOf(steppe('backups', 'enable', `-node=${NodeID}`, s3.repository));
     await secondsOf(restic('init'));
     sampler = setInterval(() => (peak = Math.max(peak, memoryOfRun(worker.pid))), 200);

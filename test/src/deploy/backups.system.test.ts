@@ -1,6 +1,14 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { createTempDirectory, eventually, hasRestic, hasSeaweedFs, S3Server, skipUnless, writeFiles } from '@steppe/testing';
+import {
+  createTempDirectory,
+  eventually,
+  hasRestic,
+  hasSeaweedFs,
+  S3Server,
+  skipUnless,
+  writeFiles,
+} from '@steppe/testing';
 import { whyNoHosts } from '../docs/test-hosts.js';
 import { DEPLOY, InitCluster } from './init-cluster.js';
 
@@ -23,7 +31,10 @@ const projectOf = (name: string, backup: string): string =>
     'server.js': `require('http').createServer((_, response) => response.end()).listen(process.env.PORT);`,
   });
 /** Its command saves all that it can see of processes and their secrets. */
-const shop = projectOf('shop', '(env; cat /proc/*/environ /proc/*/cmdline /secrets/*; true) > $STEPPE_BACKUP_DIR/data/seen');
+const shop = projectOf(
+  'shop',
+  '(env; cat /proc/*/environ /proc/*/cmdline /secrets/*; true) > $STEPPE_BACKUP_DIR/data/seen',
+);
 const blog = projectOf('blog', 'test -e /data/mended || { echo words of the app; exit 3; }');
 
 const run = (line: string): Promise<string> => cluster.reader.on('workstation', `(${line}) 2>&1`);
@@ -55,7 +66,10 @@ skipUnless(
   });
 
   test('a node without restic is refused, and nothing is left', async () => {
-    await cluster.reader.on('server-1', `mkdir /run/hidden; mknod /run/hidden/restic c 0 0; mount -t overlay -o ro,lowerdir=/run/hidden:/usr/bin overlay /usr/bin`);
+    await cluster.reader.on(
+      'server-1',
+      `mkdir /run/hidden; mknod /run/hidden/restic c 0 0; mount -t overlay -o ro,lowerdir=/run/hidden:/usr/bin overlay /usr/bin`,
+    );
     const output = await refused(`${SECRETS} steppe backups enable ${REPOSITORY}`);
     await cluster.reader.on('server-1', 'umount -l /usr/bin');
     expect(output).toMatch(/Nothing was changed.*apt-get install restic/);

@@ -17,11 +17,11 @@ export async function chooseNode(
   const { Members, ServerRegion } = await client.get('/v1/agent/members');
   const members = Members.filter(({ Status, Tags }) => Status !== 'left' && Tags?.['region'] === ServerRegion);
   for (const { Name, Tags } of members) requireVersion(`server ${Name}`, Tags?.['build'] ?? '');
-  const hosts = serversOf(members).flatMap(({ api, bound }) => [api.host, bound?.host]);
+  const hosts = new Set(serversOf(members).flatMap(({ api, bound }) => [api.host, bound?.host]));
   const wanted = given === undefined ? earlier : await resolveNodeId(client, given);
   const usable: NodeListStub[] = [];
   for (const node of await client.get('/v1/nodes', {}))
-    if ((node.ID === wanted || hosts.includes(node.Address)) && (await isUsable(client, node))) usable.push(node);
+    if ((node.ID === wanted || hosts.has(node.Address)) && (await isUsable(client, node))) usable.push(node);
   // A node names its own address, so one that shares it with another may be on any machine.
   const onServers = usable.filter((node) => usable.every((other) => other === node || other.Address !== node.Address));
   const [oldest] = given === undefined ? onServers.toSorted((a, b) => a.CreateIndex - b.CreateIndex) : [];

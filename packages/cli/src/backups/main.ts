@@ -51,5 +51,5 @@ async function main(job: string | undefined, signal: AbortSignal): Promise<boole
 const stopping = new AbortController();
 for (const name of ['SIGINT', 'SIGTERM']) process.on(name, () => stopping.abort(new Error('The run was interrupted.')));
 void main(process.argv[2], stopping.signal)
-  .catch((error: unknown) => void say(oneLine(errorMessage(error))))
+  .catch((error: unknown) => say(oneLine(errorMessage(error))))
   .then((isGood) => process.stdout.write('', () => process.exit(isGood === true ? 0 : 2)));

@@ -13,8 +13,7 @@ import { SystemClock } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
-import { createReadStream } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { createReadStream, rmSync } from 'node:fs';
 import { writeBackup } from '../../backup/write-backup.js';
 import { carried, listRecords, REGION_RECORD, type BackupRecords, type OwnedRecord } from '../backup-records.js';
 import { nextRunMs, policyOf, readSettings } from '../backups-job.js';
@@ -158,7 +157,7 @@ export class BackupRun {
     };
     return raceDeadline({ clock, timeoutMs: 2 * HOUR_MS, signals: [signal] }, (limit) =>
       retry({ ...RETRY, maxAttempts: 2, signal: limit }, () => attempt(limit)),
-    ).finally(() => rm(file, { force: true }));
+    ).finally(() => rmSync(file, { force: true }));
   }
 
   /** @returns whether it has succeeded */
