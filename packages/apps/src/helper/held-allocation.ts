@@ -17,19 +17,20 @@ const MORE = 'more';
 /** The path of a socket is limited to about 100 bytes. */
 const socketPath = (): string => relative('.', join(process.env['NOMAD_SECRETS_DIR'] ?? '.', 'run.sock'));
 
+const exitAfter = (ms: number, code: number): NodeJS.Timeout => setTimeout(() => process.exit(code), ms);
+
 /** Exits with the code of the command, or with 1 if that is killed or never comes. */
 export function holdAllocation(): void {
   // The directory of an allocation outlasts it, and each night would leave another copy of the data.
   const copies = join(process.env['NOMAD_ALLOC_DIR'] ?? '.', COPIES_DIRECTORY);
   process.on('exit', () => rmSync(copies, { recursive: true, force: true })).on('SIGTERM', () => process.exit(0));
-  let deadline = setTimeout(() => process.exit(1), WAIT_MS);
+  let deadline = exitAfter(WAIT_MS, 1);
   createServer((socket) => {
     clearTimeout(deadline);
-    void text(socket).then((code) => {
-      // The end of the task would also cut off the last output of the command.
-      if (code !== MORE) setTimeout(() => process.exit(Number(code || 1)), LINGER_MS);
-      else deadline = setTimeout(() => process.exit(0), WAIT_MS);
-    });
+    // The end of the task would also cut off the last output of the command.
+    void text(socket).then((code) =>
+      code === MORE ? (deadline = exitAfter(WAIT_MS, 0)) : exitAfter(LINGER_MS, Number(code || 1)),
+    );
   }).listen(socketPath());
 }
 

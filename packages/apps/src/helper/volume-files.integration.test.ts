@@ -36,7 +36,13 @@ onLinux('a copy is saved in place of the live file and its journals, and all oth
   const input = save(writeFiles(createTempDirectory(), live), join(root, 'copies'));
   const cwd = createTempDirectory();
   execFileSync('tar', ['-xf-'], { cwd, input });
-  expect(readdirSync(cwd, { recursive: true }).toSorted()).toEqual(['b.db-wal', 'db', 'db/[a].db', 'db/a.db', 'dump']);
+  expect(readdirSync(cwd, { recursive: true, encoding: 'utf8' }).toSorted()).toEqual([
+    'b.db-wal',
+    'db',
+    'db/[a].db',
+    'db/a.db',
+    'dump',
+  ]);
   expect(readFileSync(join(cwd, 'db/[a].db'), 'utf8')).toBe('whole');
 });
 

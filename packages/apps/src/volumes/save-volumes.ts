@@ -47,7 +47,8 @@ async function withPrepared(
 ): Promise<void> {
   const { backup, runtime } = app.spec;
   const copiesOf = ({ source }: VolumeMount): string => posix.join(COPIES, keyOf(source));
-  await withOneOff(session, app, backup === undefined ? MEMORY_MB : Math.max(runtime.memory, MEMORY_MB), async (oneOff) => {
+  const memory = Math.max(MEMORY_MB, backup === undefined ? 0 : runtime.memory);
+  await withOneOff(session, app, memory, async (oneOff) => {
     const run = (commandOf: OneOff['commandOf'], words: readonly string[]): Chunks => {
       const helperCommandOf: OneOff['commandOf'] = (args) => ['env', `STEPPE_BACKUP_DIR=${COPIES}`, ...commandOf(args)];
       return runHelper(session, { ...oneOff, helperCommandOf }, words, []);
