@@ -17,7 +17,7 @@ const MAX_MESSAGES = 8_000;
 /** The time in which an interrupted restic can remove its lock. */
 const GRACE_MS = 5_000;
 /** restic repeats a request for minutes, even if the storage has refused it. */
-const RETRY = / returned error, retrying after [^:\n]+: (.*)\n/g;
+const RETRY = / returned error, retrying after [\w.\u00B5]{1,30}: (.{0,1000})\n/g;
 const REFUSAL = /access denied|signature|access key|bucket does not exist/i;
 const MAX_FUTILE_RETRIES = 3;
 
