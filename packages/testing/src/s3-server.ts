@@ -1,4 +1,5 @@
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { randomInt } from 'node:crypto';
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { eventually } from './eventually.js';
 import { ownLoopbackHost } from './loopback-host.js';
@@ -13,6 +14,8 @@ export const hasSeaweedFs = WEED !== undefined;
 /** Whether restic is on the path. */
 export const hasRestic = programOnPath('restic') !== undefined;
 
+const PARTS = ['master', 'volume', 'filer', 's3'];
+
 type Credentials = Readonly<Record<'AWS_ACCESS_KEY_ID' | 'AWS_SECRET_ACCESS_KEY', string>>;
 
 /** A real S3-compatible server on loopback, SeaweedFS, with the empty bucket `backups`. */
@@ -25,6 +28,8 @@ export class S3Server {
   readonly credentials: Credentials = { AWS_ACCESS_KEY_ID: 'writer', AWS_SECRET_ACCESS_KEY: 'secret-of-the-writer' };
   readonly readOnly: Credentials = { AWS_ACCESS_KEY_ID: 'reader', AWS_SECRET_ACCESS_KEY: 'secret-of-the-reader' };
   readonly #directory = createTempDirectory();
+  /** Each part also listens on a socket in /tmp that is named after its port, so servers on other addresses need other ports. */
+  readonly #firstGrpcPort = PARTS.length * randomInt(5_000, 8_000);
   #program: Program | undefined;
 
   constructor(readonly host: string = ownLoopbackHost()) {
@@ -49,6 +54,8 @@ export class S3Server {
     this.#program?.kill('SIGKILL');
     await this.#program?.exit;
     removeDirectory(this.#directory);
+    for (const [at, part] of PARTS.entries())
+      rmSync(`/tmp/seaweedfs-${part}-grpc-${this.#firstGrpcPort + at}.sock`, { force: true });
   }
 
   /** For a test that runs the server in another network. */
@@ -71,6 +78,7 @@ export class S3Server {
         '-master.peers=none',
         '-master.telemetry=false',
       ],
+      PARTS.map((part, at) => `-${part}.port.grpc=${this.#firstGrpcPort + at}`),
       ['-master.volumeSizeLimitMB=256', '-volume.max=100', '-volume.minFreeSpace=0'],
       ['-s3', `-s3.config=${at('s3.json')}`, '-s3.port.iceberg=0'],
       [`-s3.localSocket=${at('s3.sock')}`, `-filer.localSocket=${at('filer.sock')}`],

@@ -1,3 +1,4 @@
+import { statusOf } from '@steppe/api/internal';
 import {
   ensureNamespace,
   listHelper,
@@ -71,7 +72,11 @@ export const backupsEnable = defineCommand({
     const settings = { ...wanted, nodeId: node.ID };
     const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
 
-    await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`');
+    await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`').catch((cause: unknown) => {
+      throw cause instanceof Error && statusOf(cause.cause) === 400
+        ? new Error('Upgrade the servers first. They do not know the namespace of the backups.', { cause })
+        : cause;
+    });
     const program = await sendProgram(client, listJobProgram());
     const trial = withSource(trialJob(settings, program));
     await requireRoom(client, trial.Job);

@@ -7,6 +7,8 @@ import { resolveNodeId } from '../node/node-lookup.js';
 
 /** The first version that keeps other tokens out of the namespace of the backups. */
 const GUARDING_VERSION = '0.6.0-dev';
+/** This commit reports that version too. */
+const FIXES_OF_0_5 = '0067fc2d';
 
 /** Keeps the earlier node while that can run the job. @param given - the value of -node */
 export async function chooseNode(
@@ -16,7 +18,7 @@ export async function chooseNode(
 ): Promise<NodeListStub> {
   const { Members, ServerRegion } = await client.get('/v1/agent/members');
   const members = Members.filter(({ Status, Tags }) => Status !== 'left' && Tags?.['region'] === ServerRegion);
-  for (const { Name, Tags } of members) requireVersion(`server ${Name}`, Tags?.['build'] ?? '');
+  for (const { Name, Tags } of members) requireVersion(`server ${Name}`, Tags?.['build'], Tags?.['revision']);
   const hosts = new Set(serversOf(members).flatMap(({ api, bound }) => [api.host, bound?.host]));
   const wanted = given === undefined ? earlier : await resolveNodeId(client, given);
   const usable: NodeListStub[] = [];
@@ -32,7 +34,8 @@ export async function chooseNode(
         ? 'Found no ready node on the machine of a server. Pass -node with one that you trust with a management token; see `steppe node status`.'
         : `The node ${given} is not ready, eligible and connected; see \`steppe node status\`.`,
     );
-  requireVersion(`node ${node.Name}`, node.Version);
+  const { Attributes } = await client.get('/v1/node/{id}', { id: node.ID });
+  requireVersion(`node ${node.Name}`, node.Version, Attributes?.['nomad.revision']);
   return node;
 }
 
@@ -42,9 +45,9 @@ const isUsable = async (client: ApiClient, { ID: id, Status, SchedulingEligibili
   SchedulingEligibility === 'eligible' &&
   (await client.get('/v1/join/status/{id}', { id })).Problem === '';
 
-function requireVersion(agent: string, build: string): void {
+function requireVersion(agent: string, build = '', revision = ''): void {
   const [, version = '0.0.0'] = build.split('+steppe.');
-  if (compareVersionTexts(version, GUARDING_VERSION) < 0)
+  if (compareVersionTexts(version, GUARDING_VERSION) < 0 || revision.startsWith(FIXES_OF_0_5))
     throw new Error(
       `Upgrade the ${oneLine(agent)} first. Its version would let other tokens reach the secrets of the backups.`,
     );

@@ -199,6 +199,8 @@ test('enable refuses what cannot work, before it changes anything', async () => 
   const old = { Name: 'old', Status: 'failed', Tags: { region: 'global', build: '2.0.6+steppe.0.5.0' } };
   shop.intercept['GET /v1/agent/members'] = () => ({ body: { ServerRegion: 'global', Members: [old] } });
   expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('Upgrade the server old'));
+  Object.assign(old.Tags, { build: '2.0.6+steppe.0.6.0-dev', revision: '0067fc2d00' });
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('Upgrade the server old'));
   await shop.useToken();
   expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('management token'));
 });

@@ -16,7 +16,7 @@ import { surveyMachine } from './survey.js';
 /** The client of `init -client` is an agent of its own: isolating tasks needs root, which a server should not have. */
 const HTTP_PORT_OFFSET = 10;
 const TOKEN_TTL = '5m';
-const NODES = v.array(v.object({ Name: v.string() }));
+const NODES = v.array(v.object({ Name: v.string(), Status: v.string() }));
 
 function clientFlags(init: InitFlags, server: Settings, isRepeat: boolean): JoinFlags {
   const { systemd = false, dir } = init;
@@ -59,10 +59,10 @@ export async function addLocalClient(
   rmSync(layout.pendingJoin, { force: true });
 }
 
-/** A restored region has the node of the lost machine, often with this name. Only its operator may give that up. */
+/** A restored region has the node of the lost machine, often with this name, which the servers refuse unless that node is down. */
 async function findFreeName(wanted: string, { api, token }: Administration): Promise<string> {
   const { body } = await callAgent(api, '/v1/nodes', { token });
-  const taken = new Set(tryDecodeJson(NODES, body)?.map(({ Name }) => Name));
+  const taken = new Set(tryDecodeJson(NODES, body)?.flatMap(({ Name, Status }) => (Status === 'down' ? [] : Name)));
   let name = wanted;
   for (let number = 2; taken.has(name); number += 1) name = `${wanted}-${number}`;
   return name;

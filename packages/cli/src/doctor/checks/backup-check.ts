@@ -31,7 +31,9 @@ const areOn = ({ region, apps }: BackupRecords): boolean => [region, ...apps].so
 
 export const BACKUP_CHECK: Check = {
   id: 'jobs.backups',
-  applies: ({ region: { backups } }) => backups !== undefined && ('missing' in backups || areOn(backups.value)),
+  // If no job can be read, the other checks of jobs say so.
+  applies: ({ region: { backups, jobs } }) =>
+    backups !== undefined && ('missing' in backups ? 'value' in jobs : areOn(backups.value)),
   judge: ({ region: { backups }, nowMs }) => (backups ? given(backups, (records) => findingsOf(records, nowMs)) : []),
 };
 
