@@ -123,6 +123,14 @@ describe.each(['slack', 'discord'] as const)('a mock of %s', (format) => {
     expect(shown.replaceAll('\n', '')).not.toMatch(/\p{C}/u);
   });
 
+  test('gives every cause before any remedy, and the remedies of critical findings first', async () => {
+    const long = { remedy: 'how '.repeat(110) };
+    const critical = finding('last', { severity: 'critical', remedy: `urgent ${long.remedy}` });
+    await send(address, format, notice([...many(11, '').map((each) => ({ ...each, ...long })), critical]));
+    expect(shown.match(/^Cause: /gm)).toHaveLength(12);
+    expect(shown).toMatch(/^\[critical].*\n.*\nRemedy: urgent[^]*steppe doctor has all/);
+  });
+
   test('keeps the first findings of a flood, and puts the critical ones on top', async () => {
     const flood = many(1_000, '').map((each) => ({ ...each, severity: 'critical' as const }));
     await send(address, format, notice([finding('job of another team'), ...flood]));

@@ -44,28 +44,33 @@ export function titleOf({ region, began, ended, testOf }: Message): string {
   return `Steppe${name && ` in ${name}`}: ${testOf === undefined ? counts.join(', ') : 'test message'}`;
 }
 
-/** The first findings have their cause and remedy, the next ones only their names, and the rest is counted. */
+/** The first findings have their causes, the next ones only their names, and the rest is counted. Remedies get the room that is left. */
 export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: TextRules): string {
   const field = (text: string, length: number): string => escape(clip(oneLine(text), length));
   if (testOf !== undefined) return `The node ${field(testOf, MAX_SUBJECT)} can deliver notifications to this address.`;
   const nameOf = ({ check, subject }: EndedFinding): string => `${check}: ${field(subject, MAX_SUBJECT)}`;
   const endLine = (finding: EndedFinding): string => `[ended] ${nameOf(finding)}`;
   const line = (finding: BegunFinding): string => `[${finding.severity}] ${nameOf(finding)}`;
-  const paragraph = (finding: BegunFinding): string =>
-    `${line(finding)}\nCause: ${field(finding.cause, MAX_SENTENCE)}\nRemedy: ${field(finding.remedy, MAX_SENTENCE)}\n`;
+  const withCause = (finding: BegunFinding): string =>
+    `${line(finding)}\nCause: ${field(finding.cause, MAX_SENTENCE)}\n`;
+  const remedyOf = ({ remedy }: BegunFinding): string => `Remedy: ${field(remedy, MAX_SENTENCE)}\n`;
 
   const whole = maxBytes - RESERVED_BYTES;
   const ends = takeFitting(ended, endLine, began.length === 0 ? whole : whole / 5).map(endLine);
   const room = whole - Buffer.byteLength(ends.join('\n'));
-  const fitting = takeFitting(began, paragraph, room);
-  const count = fitting.length === began.length ? Infinity : takeFitting(began, paragraph, room / 2).length;
-  const detailed = criticalFirst(fitting.slice(0, Math.max(1, count))).map(paragraph);
-  const named = takeFitting(began.slice(detailed.length), line, room - Buffer.byteLength(detailed.join('\n')));
-  const [moreBegun, moreEnded] = [began.length - detailed.length - named.length, ended.length - ends.length];
+  const roomAfter = (texts: readonly string[]): number => room - Buffer.byteLength(texts.join('\n'));
+  const fitting = takeFitting(began, withCause, room);
+  const count = fitting.length === began.length ? Infinity : takeFitting(began, withCause, room / 2).length;
+  const explained = criticalFirst(fitting.slice(0, Math.max(1, count)));
+  const causes = explained.map(withCause);
+  const named = criticalFirst(takeFitting(began.slice(causes.length), line, roomAfter(causes))).map(line);
+  const remedies = takeFitting(explained, remedyOf, roomAfter([...causes, ...named])).map(remedyOf);
+  const [moreBegun, moreEnded] = [began.length - causes.length - named.length, ended.length - ends.length];
   return [
-    ...detailed,
-    ...criticalFirst(named).map(line),
-    ...(moreBegun > 0 ? [`and ${moreBegun} more, which steppe doctor lists`] : []),
+    ...causes.map((text, at) => text + (remedies[at] ?? '')),
+    ...named,
+    ...(moreBegun > 0 ? [`and ${moreBegun} more`] : []),
+    ...(remedies.length < began.length ? ['steppe doctor has all causes and remedies.'] : []),
     ...ends,
     ...(moreEnded > 0 ? [`and ${moreEnded} more have ended`] : []),
   ]

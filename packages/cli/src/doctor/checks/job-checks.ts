@@ -8,6 +8,11 @@ const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
 /** Running an unchanged job again does not replace its failed allocations. */
 const RETRY =
   'After a repair outside the job, `steppe job eval -force-reschedule -namespace=NAMESPACE JOB` replaces failed allocations.';
+/** The servers do not evaluate a parent. */
+const RELAUNCH = {
+  periodic: 'After a repair outside the job, `steppe job periodic force -namespace=NAMESPACE JOB` starts another run.',
+  dispatch: 'After a repair outside the job, dispatch it again.',
+};
 
 export const jobSubject = ({ namespace, id }: Pick<UnhealthyJob, 'namespace' | 'id'>): string =>
   `job ${shorten(id)} in ${namespace}`;
@@ -29,7 +34,7 @@ const ofStatus = (status: string, severity: Severity, remedy: string): Check => 
           severity,
           subject: jobSubject(job),
           cause: job.reason || `It is ${status}`,
-          remedy,
+          remedy: job.launch === undefined ? remedy : remedy.replace(RETRY, RELAUNCH[job.launch]),
           values: jobValues(job),
         })),
       ...given(region.seesAllJobs, () => [], 'other namespaces'),

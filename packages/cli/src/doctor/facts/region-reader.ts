@@ -40,6 +40,8 @@ export interface UnhealthyJob {
   readonly status: string;
   readonly reason: string;
   readonly volume?: AbsentVolume | undefined;
+  /** Of a job that runs only through its children. */
+  readonly launch?: 'periodic' | 'dispatch' | undefined;
 }
 
 /** A volume on a node that its job cannot use. */
@@ -103,6 +105,7 @@ export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[]
       status: job.Status,
       reason: job.Reason,
       volume: job.Volume,
+      launch: job.Periodic ? 'periodic' : job.ChildID === '' ? undefined : 'dispatch',
     }));
 
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */

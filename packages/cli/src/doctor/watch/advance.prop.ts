@@ -111,6 +111,13 @@ test('findings that appear over a minute are one notice, and so are their ends',
   expect([...ended, ...run.look([], 5 * MINUTE)]).toEqual(['-a,-b,-c,-d']);
 });
 
+test('a brief restart is not told with a fault of another kind that is due meanwhile', () => {
+  const run = new Run();
+  run.look([fault('a')], 2);
+  expect(run.look([fault('a'), fault('node', { check: 'nodes.down' })], 3)).toEqual(['a']);
+  expect(run.look([fault('a')], 10 * MINUTE)).toEqual([]);
+});
+
 test.each([1, 2, 5, 10, 30, 100])(
   'a fault that comes and goes every %i looks for a day is told a few times',
   (looks) => {

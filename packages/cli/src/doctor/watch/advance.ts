@@ -14,7 +14,7 @@ import {
 export const POLL_MS = 20_000;
 /** Five looks, which outlast an election, a restart, and the minute for which one crash degrades a job. */
 export const HOLD_MS = 75_000;
-/** A notice takes along what would be due within this time. */
+/** A notice takes along what is due at the next look, and findings of the same checks that are due within this time. */
 const GATHER_MS = 60_000;
 /** For how long a finding must be gone, by the number of its recent ends, so that flapping does not flood. */
 const CALM_MS = [HOLD_MS, HOLD_MS, 15 * 60_000, 60 * 60_000];
@@ -51,9 +51,12 @@ export function advance(before: WatchState, sighting: Sighting, nowMs: number): 
     entry.told === undefined || entry.goneMs === undefined || sighting.hides(entry)
       ? Infinity
       : (CALM_MS[entry.ends] ?? HOLD_MS) - entry.goneMs;
-  if (entries.every((entry) => untilBeginMs(entry) > 0 && untilEndMs(entry) > 0)) return { state };
-  const began = new Set(entries.filter((entry) => untilBeginMs(entry) <= GATHER_MS));
-  const ended = new Set(entries.filter((entry) => !began.has(entry) && untilEndMs(entry) <= GATHER_MS));
+  const due = entries.filter((entry) => untilBeginMs(entry) <= 0 || untilEndMs(entry) <= 0);
+  if (due.length === 0) return { state };
+  const checks = new Set(due.map(({ check }) => check));
+  const earlyMs = ({ check }: Entry): number => (checks.has(check) ? GATHER_MS : POLL_MS);
+  const began = new Set(entries.filter((entry) => untilBeginMs(entry) <= earlyMs(entry)));
+  const ended = new Set(entries.filter((entry) => !began.has(entry) && untilEndMs(entry) <= earlyMs(entry)));
   const deliver = (entry: Entry): Entry => {
     if (ended.has(entry))
       return { ...entry, told: undefined, news: undefined, ends: Math.min(entry.ends + 1, CALM_MS.length - 1) };

@@ -161,6 +161,13 @@ test('a missed backup is told until the next one is good', async () => {
   expect(await watch.look()).toEqual([expect.stringMatching(/^ended [^|]*$/)]);
 });
 
+test('the remedy for a failed cron run launches another', async () => {
+  const shop = await Shop.deployed(CRON);
+  shop.node.batch = 'failed';
+  await shop.launch();
+  expect((await shop.run('doctor')).out).toContain('`steppe job periodic force -namespace=default shop/cron-sums`');
+});
+
 test('a paused cron task is told, which only the health of its app finds', async () => {
   const shop = await Shop.deployed(CRON);
   const watch = await Watch.start(shop);
