@@ -105,11 +105,15 @@ skipUnless(
     const commands = output.match(/(?<=^ {6,})steppe .*/gm) ?? [];
     expect(commands.map((command) => command.replace(/[\da-f-]{36}/, 'ID'))).toEqual([
       'steppe machine remove ID',
-      'steppe app stop -name=shop',
-      expect.stringMatching(/^steppe app volume restore -name=shop -new-volumes -backup=latest (?:data|files)$/),
-      expect.stringMatching(/^steppe app volume restore -name=shop -new-volumes -backup=latest (?:data|files)$/),
-      'steppe app start -name=shop',
-      'steppe ingress enable -node=shop-1-2',
+      'steppe app stop -namespace=default -name=shop',
+      expect.stringMatching(
+        /^steppe app volume restore -namespace=default -name=shop -new-volumes -backup=latest (?:data|files)$/,
+      ),
+      expect.stringMatching(
+        /^steppe app volume restore -namespace=default -name=shop -new-volumes -backup=latest (?:data|files)$/,
+      ),
+      'steppe app start -namespace=default -name=shop',
+      'steppe ingress enable -namespace=default -node=shop-1-2',
       'steppe backups enable',
     ]);
     const [remove = '', stop = '', first = '', ...rest] = commands;
@@ -137,6 +141,8 @@ skipUnless(
       ),
     );
     const output = await cluster.run(withRepository('init', `-restore=${id} -address=127.0.0.1`));
-    expect(output).toMatch(/Restored the region[^]*add a client, and then run:\n +steppe app stop -name=shop\n/);
+    expect(output).toMatch(
+      /Restored the region[^]*add a client, and then run:\n +steppe app stop -namespace=default -name=shop\n/,
+    );
   });
 });

@@ -11,7 +11,7 @@ import { runProgram, runShell } from './run-command.js';
 const WAIT_MS = 120_000;
 const RETRY_MS = 50;
 const LINGER_MS = 5_000;
-/** Sent instead of an exit code. */
+/** Ends the message of a command that another follows. */
 const MORE = 'more';
 
 /** The path of a socket is limited to about 100 bytes. */
@@ -29,7 +29,7 @@ export function holdAllocation(): void {
     clearTimeout(deadline);
     // The end of the task would also cut off the last output of the command.
     void text(socket).then((code) =>
-      code === MORE ? (deadline = exitAfter(WAIT_MS, 0)) : exitAfter(LINGER_MS, Number(code || 1)),
+      code.endsWith(MORE) ? (deadline = exitAfter(WAIT_MS, 0)) : exitAfter(LINGER_MS, Number(code || 1)),
     );
   }).listen(socketPath());
 }
@@ -41,8 +41,11 @@ export const runHeld = (helper: string, [program = '', ...args]: readonly string
 /** A backup has several commands, so the task waits for the next one. @param work - returns an exit code */
 export async function whileHeld(work: () => number | Promise<number>): Promise<number> {
   const socket = await connectToTask();
+  const isBackup = 'STEPPE_BACKUP_DIR' in process.env;
+  // A backup has its own record, so an interrupted one must not also leave a failing job.
+  if (isBackup) await new Promise((resolve) => socket.write('0', resolve));
   const code = await work();
-  await new Promise((resolve) => socket.write('STEPPE_BACKUP_DIR' in process.env ? MORE : `${code}`, resolve));
+  await new Promise((resolve) => socket.write(isBackup ? MORE : `${code}`, resolve));
   return code;
 }
 

@@ -28,6 +28,8 @@ const RECORD = v.object({
   volumes: v.optional(v.record(v.string(), v.string())),
   /** Of the region: the start of the earliest run that may have left a lock in the repository. */
   lockedSinceMs: TIME,
+  /** The host name of that run. */
+  lockedBy: v.optional(v.string()),
 });
 
 export type BackupRecord = v.InferOutput<typeof RECORD>;
@@ -73,12 +75,15 @@ export async function acceptVolume(client: ApiClient, app: string, name: string)
 
 /** `undefined` if the last backup was good and the next is not overdue, or if backups are off. */
 export function judgeBackup(
-  { dueMs, failure, isShared = false }: BackupRecord,
+  { dueMs, failure, isShared = false, lockedSinceMs }: BackupRecord,
   nowMs: number,
   slackMs = SLACK_MS,
 ): BackupProblem | undefined {
   if (dueMs === undefined) return undefined;
   if (failure !== undefined) return { cause: oneLine(failure.slice(0, MAX_FAILURE)), isShared };
   if (nowMs <= dueMs + slackMs) return undefined;
-  return { cause: `The backup that was due at ${new Date(dueMs).toJSON().slice(0, 16)}Z is missing`, isShared: true };
+  const due = `${new Date(dueMs).toJSON().slice(0, 16)}Z`;
+  const cause =
+    lockedSinceMs === undefined ? `The backup that was due at ${due} is missing` : 'A run was killed before its end';
+  return { cause, isShared: true };
 }

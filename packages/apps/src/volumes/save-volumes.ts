@@ -11,6 +11,8 @@ import { keyOf } from './volume-names.js';
 
 /** Volumes need the sandbox, in which this is the allocation's directory. */
 const COPIES = posix.join('/alloc', COPIES_DIRECTORY);
+/** Tells a failure of the command from a lost connection. */
+const FAILED = 'steppe-backup-failed';
 
 /** @param write - gets the archive, which throws instead of ending if it is incomplete */
 export async function saveVolume(
@@ -35,7 +37,10 @@ export const backUpVolumes = (
   withPrepared(session, app, async (read) => {
     for (const mount of app.spec.runtime.volumes) {
       const name = keyOf(mount.source);
-      await store(name, withoutOutput(session, read(mount), `The files of the volume ${name} could not be read.`));
+      await store(
+        name,
+        withoutOutput(session, read(mount), () => `The files of the volume ${name} could not be read.`),
+      );
     }
   });
 
@@ -54,8 +59,12 @@ async function withPrepared(
       return runHelper(session, { ...oneOff, helperCommandOf }, words, []);
     };
     if (backup !== undefined) {
-      const line = `exec >&2 </dev/null; mkdir -p ${runtime.volumes.map(copiesOf).join(' ')} || exit; ${backup}`;
-      for await (const _ of withoutOutput(session, run(oneOff.commandOf, [line]), 'Its "backup" command has failed.'));
+      const directories = runtime.volumes.map(copiesOf).join(' ');
+      const line = `mkdir -p ${directories} && /bin/sh -c "$1" >&2 </dev/null || { echo ${FAILED}; exit 1; }`;
+      let problem = 'Its node has not run the "backup" command to its end, and may be lost or short of memory.';
+      const output = run(oneOff.commandOf, ['/bin/sh', '-c', line, 'sh', backup]);
+      for await (const chunk of withoutOutput(session, output, () => problem))
+        if (Buffer.from(chunk).includes(FAILED)) problem = 'Its "backup" command has failed.';
     }
     await use((mount) =>
       run(oneOff.helperCommandOf, ['save', mount.destination, ...(backup === undefined ? [] : [copiesOf(mount)])]),
@@ -68,13 +77,13 @@ async function withPrepared(
     });
 }
 
-async function* withoutOutput({ report, signal }: Session, output: Chunks, problem: string): Chunks {
+async function* withoutOutput({ report, signal }: Session, output: Chunks, problem: () => string): Chunks {
   try {
     yield* output;
   } catch (error) {
     signal?.throwIfAborted();
     for (const message of errorMessage(error).split('\n')) report({ type: 'warning', message });
     // oxlint-disable-next-line preserve-caught-error -- its message is the output
-    throw new Error(problem);
+    throw new Error(problem());
   }
 }

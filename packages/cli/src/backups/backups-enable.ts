@@ -13,7 +13,7 @@ import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isAbsolute } from 'node:path';
-import { eventPrinter } from '../app/event-printer.js';
+import { eventPrinter, warnTo } from '../app/event-printer.js';
 import { PASSPHRASE_VARIABLE, readPassphrase } from '../backup/passphrase.js';
 import { formatUpcoming } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -80,7 +80,9 @@ export const backupsEnable = defineCommand({
     const program = await sendProgram(client, listJobProgram());
     const trial = withSource(trialJob(settings, program));
     await requireRoom(client, trial.Job);
-    const isValid = stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
+    // The earlier node, which may be in other hands by now, has had the token.
+    const isSameNode = earlier?.nodeId === node.ID;
+    const isValid = isSameNode && stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
     const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
     const secrets = { repository, ca, token: isValid ? stored.token : await createToken(client) };
     try {
@@ -93,12 +95,16 @@ export const backupsEnable = defineCommand({
 
     await client.put('/v1/jobs', {}, withSource(backupsJob(settings, program)));
     // A run that waits for a lost node would hold up all later ones.
-    if (earlier?.nodeId !== node.ID) await stopRuns(session);
+    if (!isSameNode) await stopRuns(session);
     const record = await readBackupRecord(client, REGION_RECORD);
     const dueMs = nextRunMs(settings) ?? 0;
     await setDue(session, dueMs);
     io.writeOut(`Backups are on. The next is at ${formatUpcoming(new Date(dueMs).toJSON())}.\n`);
-    if (earlier !== undefined && record?.goodMs !== undefined && stored?.repository.url === repository.url) {
+    if (earlier !== undefined && !isSameNode)
+      warnTo(io)(
+        'the token of the earlier node is revoked, but it has also had the passphrase and the credentials. If others may have its disk, change to a new repository',
+      );
+    if (isSameNode && record?.goodMs !== undefined && stored?.repository.url === repository.url) {
       io.writeOut('`steppe backups run` makes one now.\n');
       return 0;
     }

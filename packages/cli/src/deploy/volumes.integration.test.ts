@@ -102,9 +102,9 @@ test('a restore replaces only the volume of a removed node, and nothing starts b
   heir.batch = 'running';
   await shop.node.setStatus('down');
   expect((await describeRecovery(shop.api, [shop.node.id])).match(/steppe .*/g)).toEqual([
-    'steppe app stop -name=shop',
-    'steppe app volume restore -name=shop -new-volumes data FILE',
-    'steppe app start -name=shop',
+    'steppe app stop -namespace=default -name=shop',
+    'steppe app volume restore -namespace=default -name=shop -new-volumes data FILE',
+    'steppe app start -namespace=default -name=shop',
   ]);
   await shop.succeed('app stop');
   await expectAllRefuse(shop, 'may return with newer data', [restore]);

@@ -8,7 +8,8 @@ import { BACKUPS_JOB } from '../backups/stored-secrets.js';
 import { NOTIFICATIONS } from '../notifications/variables.js';
 
 const flag = (name: string, value: string): string => ` -${name}=${shellWord(oneLine(value))}`;
-const namespaceFlag = (namespace: string): string => (namespace === 'default' ? '' : flag('namespace', namespace));
+/** Also for `default`, because the environment or a `package.json` may name another. */
+const namespaceFlag = (namespace: string): string => flag('namespace', namespace);
 
 export const isPinnedTo = (job: Job | undefined, nodeIds: readonly string[]): boolean =>
   job?.Stop === false && job.Constraints?.some(({ RTarget }) => nodeIds.includes(RTarget)) === true;

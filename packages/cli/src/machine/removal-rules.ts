@@ -64,6 +64,10 @@ export async function listLosses(client: ApiClient, nodeId: string): Promise<rea
     ...(isPinnedTo(ingress, [nodeId])
       ? ['the ingress, and so all domains, until you run `steppe ingress enable -node=NODE`']
       : []),
-    ...(isPinnedTo(backups, [nodeId]) ? ['its scheduled backups, until you run `steppe backups enable`'] : []),
+    ...(isPinnedTo(backups, [nodeId])
+      ? [
+          'its scheduled backups, until you run `steppe backups enable`, which also revokes the management token of that job',
+        ]
+      : []),
   ];
 }

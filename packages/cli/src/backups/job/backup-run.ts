@@ -14,6 +14,7 @@ import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { createReadStream, rmSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { writeBackup } from '../../backup/write-backup.js';
 import { carried, listRecords, REGION_RECORD, type BackupRecords, type OwnedRecord } from '../backup-records.js';
 import { nextRunMs, policyOf, readSettings } from '../backups-job.js';
@@ -68,10 +69,11 @@ export class BackupRun {
     const records = await this.#awaitTurn();
     const untilMs = Date.now();
     const fromMs = records.region?.lockedSinceMs ?? untilMs;
-    const locks = { interrupted: { fromMs, untilMs }, signal, say };
+    const lockedBy = records.region?.lockedBy ?? hostname();
+    const locks = { interrupted: { fromMs, untilMs, host: lockedBy }, signal, say };
     // An earlier run that has not ended well gets no benefit of the doubt.
     const missed = records.region && judgeBackup(records.region, untilMs, fromMs < untilMs ? 0 : START_SLACK_MS);
-    await this.#recordRegion({ ...carried(missed), dueMs: untilMs, lockedSinceMs: fromMs });
+    await this.#recordRegion({ ...carried(missed), dueMs: untilMs, lockedSinceMs: fromMs, lockedBy });
     const apps = await this.#announce(records);
     try {
       await awaitLocks(await open(signal), 'shared', locks);
@@ -86,7 +88,7 @@ export class BackupRun {
     });
     await backUpApps(apps, { connect, open, warn, signal, record: (app, change) => this.#recordApp(app, change) });
     const isTidy = isWhole && (await this.#retain(locks));
-    return this.#finish(isTidy ? { lockedSinceMs: undefined } : {});
+    return this.#finish(isTidy ? { lockedSinceMs: undefined, lockedBy: undefined } : {});
   }
 
   /** A manual run can start beside another, whose unfinished snapshots its retention would delete. */

@@ -19,7 +19,7 @@ async function react(wanted: 'shared' | 'exclusive', locks: readonly object[]): 
     if (first === 'unlock') reaction = [first, verb].join(' ').trim();
     return Promise.resolve(verb === 'list' ? [...locks.keys()].join('\n') : JSON.stringify(locks[Number(rest[1])]));
   };
-  const interrupted = { fromMs: minutesAgo(10), untilMs: minutesAgo(2) };
+  const interrupted = { fromMs: minutesAgo(10), untilMs: minutesAgo(2), host: 'lost' };
   return awaitLocks({ run }, wanted, { interrupted, signal: waiting.signal, say: () => waiting.abort() }).then(
     () => reaction,
     () => (reaction === 'nothing' ? 'wait' : reaction),
@@ -32,6 +32,13 @@ test.each([
   ['a shared lock does not hold up a backup', 'shared', [lock(1, { exclusive: false })], 'nothing'],
   ['a shared lock holds up retention', 'exclusive', [lock(1, { exclusive: false })], 'wait'],
   ['the lock of another host stays', 'shared', [lock(5, { hostname: 'other' })], 'wait'],
+  [
+    'the lock of a backup on a lost node is removed',
+    'exclusive',
+    [lock(5, { hostname: 'lost', exclusive: false })],
+    'unlock --remove-all',
+  ],
+  ['a lost node may still be pruning', 'shared', [lock(5, { hostname: 'lost' })], 'wait'],
   ['the lock of a person on this host stays', 'shared', [lock(5, { uid: 4_321 })], 'wait'],
   ['a lock from before the killed run stays', 'shared', [lock(11)], 'wait'],
   ['a live lock protects all others', 'exclusive', [lock(5), lock(1, { hostname: 'other' })], 'wait'],

@@ -16,8 +16,8 @@ const LOCK = v.object({ time: v.string(), exclusive: v.boolean(), hostname: v.st
 type Lock = v.InferOutput<typeof LOCK>;
 
 export interface LockContext {
-  /** The time between the start of a run that has not ended well and the start of this one. */
-  readonly interrupted: { readonly fromMs: number; readonly untilMs: number };
+  /** The time between the start of a run that has not ended well and the start of this one, and the host of that run. */
+  readonly interrupted: { readonly fromMs: number; readonly untilMs: number; readonly host: string };
   readonly signal: AbortSignal;
   readonly say: (text: string) => void;
 }
@@ -37,7 +37,8 @@ export function awaitLocks(
 ): Promise<void> {
   const isStale = ({ time }: Lock): boolean => Date.now() - Date.parse(time) > STALE_MS;
   const isOwn = (lock: Lock): boolean =>
-    lock.hostname === hostname() &&
+    // An earlier node may be only cut off, and still be pruning.
+    (lock.hostname === hostname() || (lock.hostname === interrupted.host && !lock.exclusive)) &&
     (lock.uid ?? 0) === process.getuid?.() &&
     Date.parse(lock.time) >= interrupted.fromMs &&
     Date.parse(lock.time) < interrupted.untilMs;
