@@ -128,7 +128,7 @@ skipUnless(
     await cluster.point(NEW, 'shop');
     await cluster.untilVisit('shop/check', /^ok$/);
     expect(JSON.parse(await cluster.visit('shop/'))).toEqual(expect.arrayContaining([...ordered]));
-    await cluster.steppe('backups run');
+    expect(await cluster.steppe('doctor || true')).not.toContain('jobs.backups');
     expect((await cluster.steppe('backups list')).match(/volume default\/shop\/data/g)).toHaveLength(3);
   }, 900_000);
 
