@@ -130,6 +130,14 @@ skipUnless(
     expect(await requestsOf('red')).toContain('/cart');
   });
 
+  test('loses no line over a request that is not UTF-8', async () => {
+    for (const target of [String.raw`/query?\xff`, String.raw`https://\xff.example.com/`])
+      await cluster.run(`env curl -ks --http1.1 --request-target "$(printf '${target}')" https://blue.example.com`);
+    await cluster.visit('blue/afterwards');
+    expect(await untilLogged('blue', '/afterwards')).toContain(' /query\n');
+    expect(await statusOf('blue')).toMatchObject({ Traffic: { IsComplete: true } });
+  });
+
   test('serves while the controller hangs, and then says that requests are missing', async () => {
     const pid = await findListener('request-log.sock');
     await cluster.reader.on('client-1', `kill -STOP ${pid}`);

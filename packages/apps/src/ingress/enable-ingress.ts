@@ -22,8 +22,8 @@ import {
   type Place,
   type StoredIngress,
 } from './stored-ingress.js';
-import { isOlder, versionIn } from './traefik-release.js';
-import { tryProgram, updateTraefik } from './traefik-update.js';
+import { ENCODES_ALL_REQUESTS, isOlder, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
+import { installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
 
 /** The ingress as it is, and the node on which it will run. */
 interface Survey {
@@ -50,7 +50,7 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   await awaitStopped(session, node.ID);
   const situation = { ...survey, running: stored.job && (await findRunning(client)) };
   const settings = await chooseTraefik(session, situation, { ...wanted, controller }, request);
-  if (settings.requestLog === true) await requireRequestLog(client, settings);
+  if (settings.requestLog === true) await requireRequestLog(session, settings);
   if (controller !== undefined) await keepAccount(session, situation);
   if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
     const message =
@@ -98,26 +98,31 @@ async function sendController(
   return { ...(await sendProgram(client, files, 'controller')), isIssuer: true };
 }
 
-/** Tries a Traefik that would replace a running one, and records its version. */
+/** Tries a Traefik that would replace a running one or is asked to log requests, and records its version. */
 async function chooseTraefik(
   session: IngressSession,
   { node, earlier, running, isMove }: Situation,
   wanted: IngressSettings,
-  { updatesTraefik }: IngressRequest,
+  { updatesTraefik, settings: { requestLog } }: IngressRequest,
 ): Promise<IngressSettings> {
   const settings = isMove ? { ...wanted, version: undefined } : wanted;
   if (updatesTraefik) return updateTraefik(session, settings, { nodeId: node.ID, runningId: running?.ID });
-  if (running?.NodeID !== node.ID || settings.source === earlier?.source || session.isDetached) return settings;
+  const isReplacement = running?.NodeID === node.ID && settings.source !== earlier?.source;
+  if (session.isDetached || !(isReplacement || requestLog === true)) return settings;
   const output = await tryProgram(session, settings, { nodeId: node.ID, pullsAgain: false });
-  return { ...settings, version: versionIn(output ?? '') };
+  return { ...settings, version: output === undefined ? settings.version : versionIn(output) };
 }
 
 /** @throws APP_REFUSED if the ingress cannot log requests */
-async function requireRequestLog(client: ApiClient, { controller, version }: IngressSettings): Promise<void> {
+async function requireRequestLog({ client, report }: Session, settings: IngressSettings): Promise<void> {
+  const { controller, version } = settings;
   const refuse = (cause: string): Error => appError('APP_REFUSED', `-request-log needs ${cause}.`);
   if (controller === undefined) throw refuse('the controller of the ingress');
-  if (version !== undefined && isOlder(version, '3.3.0')) throw refuse(`Traefik 3.3 or later, and not ${version}`);
+  if (version !== undefined && isOlder(version, '3.6.0')) throw refuse(`Traefik 3.6 or later, and not ${version}`);
   if ((await client.get('/v1/steppe/ingress', {})).RequestLog === undefined) throw refuse('an upgrade of the servers');
+  if (version === undefined || !isOlder(version, ENCODES_ALL_REQUESTS)) return;
+  const fault = `with Traefik ${version}, a visitor can make the request log lose lines of all apps, with a host or method that is not UTF-8`;
+  report({ type: 'warning', message: `${fault}. ${installAdvice(settings, SAFE_TRAEFIK[0])}` });
 }
 
 /** A controller continues with the ACME account of a Traefik whose file it could not read. */

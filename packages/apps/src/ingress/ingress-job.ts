@@ -7,7 +7,7 @@ import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
 import { CERTIFICATES, hasIssuerTask, INGRESS, type IngressSettings } from './ingress-settings.js';
 import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
-import { issuerArguments, proxyArguments, REQUEST_LOG_VARIABLES } from './traefik-arguments.js';
+import { exportQueueOf, issuerArguments, proxyArguments, requestLogVariables } from './traefik-arguments.js';
 
 export const PROXY_TASK = 'traefik';
 export const ISSUER_TASK = 'issuer';
@@ -122,7 +122,7 @@ function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[
   const { controller, ca, email, server, requestLog } = settings;
   // The task that orders certificates gets these.
   const Templates = ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }];
-  const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings), 200, memory) };
+  const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings, memory), 200, memory) };
   if (controller === undefined) return [{ ...proxy, Identity: { Env: true }, Templates }];
   const hasIssuer = hasIssuerTask(settings);
   const issuer: TaskInput = {
@@ -145,7 +145,7 @@ function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[
       Env: {
         ACME_SERVER: server,
         ...(!hasIssuer && { ACME_EMAIL: email }),
-        ...(requestLog === true && { REQUEST_LOG: 'on' }),
+        ...(requestLog === true && { REQUEST_LOG_QUEUE: `${exportQueueOf(memory)}` }),
       },
       Templates: hasIssuer ? null : Templates,
     },
@@ -174,7 +174,7 @@ const traefikFields = (
   Env: {
     GOMEMLIMIT: `${Math.floor(MemoryMB * 0.85)}MiB`,
     ...(settings.updates !== undefined && { STEPPE_UPDATES: `${settings.updates}` }),
-    ...(settings.requestLog === true && REQUEST_LOG_VARIABLES),
+    ...(settings.requestLog === true && requestLogVariables(exportQueueOf(MemoryMB))),
   },
   VolumeMounts: MOUNTS,
   Resources: { CPU, MemoryMB },

@@ -6,8 +6,6 @@ export const VOLUME_DIRECTORY = '/certificates';
 export const PROXY_FILE = `${VOLUME_DIRECTORY}/proxy.yml`;
 export const CATALOG_SOCKET = `${VOLUME_DIRECTORY}/catalog.sock`;
 export const ACCESS_LOG_SOCKET = `${VOLUME_DIRECTORY}/access-log.sock`;
-/** The records of the access log that the proxy holds back at most. It sends them all at once. */
-export const EXPORT_QUEUE = 1_024;
 /** Where an ingress without a controller has its certificates. */
 export const SHARED_STORAGE = `${VOLUME_DIRECTORY}/acme.json`;
 /** The proxy answers for this host once it has its routes. */

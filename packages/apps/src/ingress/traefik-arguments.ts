@@ -4,7 +4,6 @@ import {
   ACCESS_LOG_SOCKET,
   ACME_CA_FILE,
   CATALOG_SOCKET,
-  EXPORT_QUEUE,
   issuerStorage,
   PRIVATE_PORT,
   PROXY_FILE,
@@ -16,13 +15,21 @@ const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--provi
 
 const LOGGED_FIELDS = ['RouterName', 'RequestMethod', 'RequestHost', 'RequestPath', 'DownstreamStatus', 'Duration'];
 
-const REQUEST_LOG_ARGUMENTS = [
+/**
+ * The records of the access log that a proxy with this many MiB holds back at most. It sends them all at once. With its
+ * copies, the longest takes about a MiB.
+ */
+export const exportQueueOf = (memory: number): number => Math.min(1_024, Math.max(32, memory - 128));
+
+const requestLogArguments = (queue: number): readonly string[] => [
   '--experimental.otlpLogs=true',
   `--accessLog.otlp.grpc.endpoint=unix:${ACCESS_LOG_SOCKET}`,
   '--accessLog.otlp.grpc.insecure=true',
   // The health check then shows the controller that the log works, also without visitors.
   '--accessLog.addInternals=true',
-  '--accessLog.bufferingSize=256',
+  `--accessLog.bufferingSize=${Math.floor(queue / 4)}`,
+  // Bytes that are not UTF-8 would fail the export of their whole batch. This format replaces them in a record's body.
+  '--accessLog.format=json',
   '--accessLog.fields.defaultMode=drop',
   ...LOGGED_FIELDS.map((name) => `--accessLog.fields.names.${name}=keep`),
   // The queue of the log has whole URLs, which could otherwise take 1 MiB each. Node.js has the same limit.
@@ -30,14 +37,19 @@ const REQUEST_LOG_ARGUMENTS = [
 ];
 
 /** Those of OpenTelemetry's exporter, in milliseconds and records. */
-export const REQUEST_LOG_VARIABLES = {
-  OTEL_BLRP_SCHEDULE_DELAY: '50',
+export const requestLogVariables = (queue: number): Record<string, string> => ({
+  // Only a queue that fills between two exports counts as a loss, so a short one is sent more often.
+  OTEL_BLRP_SCHEDULE_DELAY: `${Math.max(5, Math.floor(queue / 20))}`,
   OTEL_BLRP_EXPORT_TIMEOUT: '2000',
-  OTEL_BLRP_MAX_QUEUE_SIZE: `${EXPORT_QUEUE}`,
-  OTEL_BLRP_MAX_EXPORT_BATCH_SIZE: `${EXPORT_QUEUE}`,
-};
+  OTEL_BLRP_MAX_QUEUE_SIZE: `${queue}`,
+  OTEL_BLRP_MAX_EXPORT_BATCH_SIZE: `${queue}`,
+  // The attributes repeat the body with the raw bytes. Older releases ignore the first limit, and the second empties
+  // all their values, except one that is a single such byte.
+  OTEL_LOGRECORD_ATTRIBUTE_COUNT_LIMIT: '0',
+  OTEL_LOGRECORD_ATTRIBUTE_VALUE_LENGTH_LIMIT: '0',
+});
 
-export function proxyArguments(settings: IngressSettings): readonly string[] {
+export function proxyArguments(settings: IngressSettings, memory: number): readonly string[] {
   const {
     namespaces,
     controller,
@@ -95,7 +107,7 @@ export function proxyArguments(settings: IngressSettings): readonly string[] {
     `--providers.nomad.endpoint.address=unix://${CATALOG_SOCKET}`,
     // The controller puts 17 characters before the name of a service.
     '--providers.nomad.defaultRule=Host(`{{ normalize .Name | substr 17 -1 }}`)',
-    ...(settings.requestLog === true ? REQUEST_LOG_ARGUMENTS : []),
+    ...(settings.requestLog === true ? requestLogArguments(exportQueueOf(memory)) : []),
   ];
 }
 

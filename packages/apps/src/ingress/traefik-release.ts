@@ -6,6 +6,9 @@ export const SAFE_TRAEFIK = ['3.7.23', '3.8.3'] as const;
 
 export const DEFAULT_IMAGE = `docker.io/library/traefik:v${SAFE_TRAEFIK[0]}`;
 
+/** The oldest release that is known to leave out the attributes of its access log, whose raw bytes can fail an export. */
+export const ENCODES_ALL_REQUESTS = '3.7.21';
+
 /** The version in the output of `traefik version`; `undefined` if it has none, as that of a build from source. */
 export const versionIn = (output: string): string | undefined =>
   /^Version: {1,20}v?(\d{1,4}\.\d{1,4}\.\d{1,4}(?:-[\w.]{1,20})?)$/m.exec(output)?.[1];

@@ -14,7 +14,7 @@ interface Selection {
 }
 
 const POLL_MS = 1_000;
-const GAP = 'the ingress has restarted or was overloaded';
+const GAP = 'the ingress has restarted, fallen behind or failed to record some';
 
 /** Prints or follows the requests of an app. @returns the exit code */
 export async function showRequests(client: ApiClient, { app, lines, follows }: Selection, io: CliIo): Promise<number> {

@@ -331,10 +331,10 @@ describe('ingress enable', () => {
     });
   });
 
-  describe('-update', () => {
+  describe('with a trial of Traefik', () => {
     const EARLIER = { driver: 'docker', source: 'docker.io/library/traefik:v3.7' };
 
-    async function update(earlier: object, ClientStatus = 'complete') {
+    async function enable(flags: readonly string[], earlier: object, script: Script = {}) {
       const jobs: Job[] = [];
       const agent = await startScriptedAgent({
         ...granting(['default']),
@@ -344,15 +344,16 @@ describe('ingress enable', () => {
         [`GET ${JOB}/allocations`]: [],
         'GET /v1/steppe/ingress': fails(404),
         'GET /v1/nodes': [],
-        [`GET ${JOB}-trial/allocations`]: [{ ID: 't', CreateIndex: 1, ClientStatus }],
+        [`GET ${JOB}-trial/allocations`]: [{ ID: 't', CreateIndex: 1, ClientStatus: 'complete' }],
         [`GET ${JOB}-trial/evaluations`]: [],
         'GET /v1/client/fs/logs/t': () => ({ body: 'Version:      3.7.2\n' }),
         'PUT /v1/jobs': ({ body }) => (
           jobs.push(jsonField(body, 'Job') as Job), { body: { EvalID: 'e', JobModifyIndex: 1 } }
         ),
         '*': {},
+        ...script,
       });
-      const result = await agent.run('ingress enable', ['-detach', '-update']);
+      const result = await agent.run('ingress enable', flags);
       await agent.stop();
       const [trial, proxy] = jobs.map((job) => job.TaskGroups?.[0]?.Tasks?.[0]);
       return { ...result, trial, proxy, settings: ingressSettingsOf(jobs[1]) };
@@ -364,7 +365,7 @@ describe('ingress enable', () => {
       ['a newer default', { ...EARLIER, source: 'new', isDefaultImage: true, version: '9.0.0' }, 'new'],
       ['an image of the user', { ...EARLIER, isDefaultImage: false }, EARLIER.source],
     ])('pulls and tries the image that follows %s, and restarts', async (_, earlier, image) => {
-      expect(await update(earlier)).toMatchObject({
+      expect(await enable(['-detach', '-update'], earlier)).toMatchObject({
         code: 0,
         error: expect.stringContaining('3.7.2 has known security holes'),
         trial: { Config: { image, force_pull: true } },
@@ -373,8 +374,23 @@ describe('ingress enable', () => {
       });
     });
 
+    test.each([
+      ['3.5.0', 1, /needs Traefik 3\.6 or later/],
+      ['3.7.1', 0, /Traefik 3\.7\.1, a visitor can make the request log lose lines/],
+      ['3.7.23', 0, /^$/],
+    ])('-request-log finds Traefik %s, and ends with %d', async (release, code, error) => {
+      const script = {
+        ...nodeWith({ Attributes: { 'driver.node.isolation': 'sandbox' } }),
+        'GET /v1/steppe/ingress': { RequestLog: null },
+        'GET /v1/client/fs/logs/t': () => ({ body: `Version:      ${release}\n` }),
+        'PUT /v1/jobs': { EvalID: '', JobModifyIndex: 1 },
+      };
+      expect(await enable(['-request-log'], {}, script)).toMatchObject({ code, error: expect.stringMatching(error) });
+    });
+
     test('keeps the ingress if the trial fails', async () => {
-      expect(await update({}, 'failed')).toMatchObject({ code: 1, proxy: undefined });
+      const failed = { [`GET ${JOB}-trial/allocations`]: [{ ID: 't', CreateIndex: 1, ClientStatus: 'failed' }] };
+      expect(await enable(['-detach', '-update'], {}, failed)).toMatchObject({ code: 1, proxy: undefined });
     });
   });
 

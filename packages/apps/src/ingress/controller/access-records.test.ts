@@ -7,10 +7,16 @@ const field = (number: number, ...parts: readonly Buffer[]): Buffer =>
     content: Buffer.concat(parts),
   });
 
+const decodeBody = (body: string) =>
+  decodeAccessRecords(field(1, field(2, field(2, field(5, field(1, Buffer.from(body)))))));
+
 function decodePath(path: string): string | undefined {
-  const attribute = field(6, field(1, Buffer.from('RequestPath')), field(2, field(1, Buffer.from(path))));
-  return decodeAccessRecords(field(1, field(2, field(2, attribute))))[0]?.line.Path;
+  return decodeBody(JSON.stringify({ RequestPath: path, DownstreamStatus: 200, Duration: 1 }))[0]?.line.Path;
 }
+
+test('a record without fields, as from an old Traefik, is an error', () => {
+  expect(() => decodeBody('-')).toThrow('not JSON');
+});
 
 test.each([
   ['/a?token=secret?', '/a'],

@@ -1,5 +1,7 @@
 // Reads Traefik's access log from the messages of OpenTelemetry's logs service.
+import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { MessageCodec, type Field } from '@steppe/runtime/grpc/internal';
+import * as v from 'valibot';
 
 /** A request that the proxy has answered. Its texts are bounded, and printable ASCII without spaces. */
 export interface RequestLine {
@@ -17,9 +19,8 @@ export interface AccessRecord {
   readonly line: RequestLine;
 }
 
-type Value = Readonly<{ bytes: Buffer; integer: number }>;
-type Attribute = Readonly<{ key: string; value: Value | undefined }>;
-type LogRecord = Readonly<{ timeNs: bigint; attributes: readonly Attribute[] }>;
+type Value = Readonly<{ text: string }>;
+type LogRecord = Readonly<{ observedNs: bigint; body: Value | undefined }>;
 type List<T> = Readonly<{ all: readonly T[] }>;
 
 const MAX_LENGTHS = { method: 20, host: 100, path: 200 } as const;
@@ -29,11 +30,20 @@ const nested = (number: number, codec: object): Field => ({ number, kind: () => 
 const listOf = <T extends object>(number: number, codec: MessageCodec<T>): MessageCodec<List<T>> =>
   new MessageCodec<List<T>>({ all: { ...nested(number, codec), repeated: true } });
 
-const VALUE = new MessageCodec<Value>({ bytes: { number: 1, kind: 'bytes' }, integer: { number: 3, kind: 'int' } });
-const ATTRIBUTE = new MessageCodec<Attribute>({ key: { number: 1, kind: 'text' }, value: nested(2, VALUE) });
+const TEXT = v.optional(v.string(), '');
+const BODY = v.object({
+  RouterName: TEXT,
+  RequestMethod: TEXT,
+  RequestHost: TEXT,
+  RequestPath: TEXT,
+  DownstreamStatus: v.number(),
+  Duration: v.number(),
+});
+
 const RECORD = new MessageCodec<LogRecord>({
-  timeNs: { number: 1, kind: 'fixed64' },
-  attributes: { ...nested(6, ATTRIBUTE), repeated: true },
+  body: nested(5, new MessageCodec<Value>({ text: { number: 1, kind: 'text' } })),
+  // The other time of a record is the start of the request in some releases, and its end in others.
+  observedNs: { number: 11, kind: 'fixed64' },
 });
 /** Resources, each with scopes, each with records. */
 const EXPORT_REQUEST = listOf(1, listOf(2, listOf(2, RECORD)));
@@ -44,27 +54,26 @@ export const decodeAccessRecords = (message: Buffer): readonly AccessRecord[] =>
     .all.flatMap(({ all }) => all)
     .flatMap(({ all }) => all.map(accessRecordOf));
 
-function accessRecordOf({ timeNs, attributes }: LogRecord): AccessRecord {
-  const valueOf = (name: string): Value | undefined => attributes.find(({ key }) => key === name)?.value;
-  // Only the beginning is decoded, because a slice of a string would keep all of it in memory.
-  const textOf = (name: string, length: number): string => valueOf(name)?.bytes.toString('latin1', 0, length + 1) ?? '';
-  const target = valueOf('RequestPath')?.bytes;
-  const pathLength = target?.includes('?') === true ? target.indexOf('?') : Infinity;
+function accessRecordOf({ observedNs, body }: LogRecord): AccessRecord {
+  const fields = tryDecodeJson(BODY, body?.text ?? '');
+  if (fields === undefined) throw new RangeError('a record is not JSON with the fields of a request');
   return {
-    router: textOf('RouterName', MAX_LENGTHS.host),
+    router: fields.RouterName,
     line: {
-      TimeMs: Number(timeNs / 1_000_000n),
-      Method: printable(textOf('RequestMethod', MAX_LENGTHS.method), MAX_LENGTHS.method),
-      Host: printable(textOf('RequestHost', MAX_LENGTHS.host), MAX_LENGTHS.host),
-      Path: printable(textOf('RequestPath', Math.min(pathLength - 1, MAX_LENGTHS.path)), MAX_LENGTHS.path),
-      Status: valueOf('DownstreamStatus')?.integer ?? 0,
-      DurationMs: Math.round((valueOf('Duration')?.integer ?? 0) / 1_000) / 1_000,
+      TimeMs: Number(observedNs / 1_000_000n),
+      Method: printable(fields.RequestMethod, MAX_LENGTHS.method),
+      Host: printable(fields.RequestHost, MAX_LENGTHS.host),
+      Path: printable(fields.RequestPath.split('?', 1)[0] ?? '', MAX_LENGTHS.path),
+      Status: fields.DownstreamStatus,
+      DurationMs: Math.round(fields.Duration / 1_000) / 1_000,
     },
   };
 }
 
 function printable(text: string, maxLength: number): string {
+  // A copy, because a slice of a string would keep all of it in memory.
+  const bytes = Buffer.from(text.slice(0, maxLength + 1)).toString('latin1');
   const encode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
-  const encoded = text.replaceAll(/[^!-~]/g, encode);
+  const encoded = bytes.replaceAll(/[^!-~]/g, encode);
   return encoded.length > maxLength ? encoded.slice(0, maxLength - CUT.length) + CUT : encoded || '-';
 }

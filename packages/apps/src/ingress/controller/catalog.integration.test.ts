@@ -93,10 +93,11 @@ skipUnless(
     await catalog.listen(`${directory}/catalog.sock`);
     port = await freePort();
     const settings = { namespaces: [], driver: 'exec', source: '', email: '', server: '', ca: '' } as const;
-    const args = proxyArguments({ ...settings, namespaces: [], controller: { source: '', module: '' } }).map((each) =>
-      each
-        .replace(VOLUME_DIRECTORY, directory)
-        .replace(/address=:(\d+)$/, (_, given) => `address=127.0.0.1:${given === '443' ? port : 0}`),
+    const args = proxyArguments({ ...settings, namespaces: [], controller: { source: '', module: '' } }, 192).map(
+      (each) =>
+        each
+          .replace(VOLUME_DIRECTORY, directory)
+          .replace(/address=:(\d+)$/, (_, given) => `address=127.0.0.1:${given === '443' ? port : 0}`),
     );
     traefik = spawn(TRAEFIK ?? '', args, { stdio: 'ignore' });
   });

@@ -21,7 +21,7 @@ const {
   NOMAD_PORT_issuer: issuerPort,
   ACME_SERVER: server = '',
   ACME_EMAIL: email = '',
-  REQUEST_LOG: logsRequests,
+  REQUEST_LOG_QUEUE: exportQueue,
 } = process.env;
 
 function log(message: string, fields: LogFields = {}): void {
@@ -45,7 +45,11 @@ function loadAcmeSettings(): AcmeSettings {
 /** The routes do not depend on it, so a failure is only logged. */
 function startRequestLog(logger: Logger): RequestLog {
   const requests = new RequestLog(clock);
-  new RequestLogServer(requests, rateLimitedLogger(logger, clock, { burst: 10, perSecond: 1 / 60 }))
+  new RequestLogServer(
+    requests,
+    Number(exportQueue),
+    rateLimitedLogger(logger, clock, { burst: 10, perSecond: 1 / 60 }),
+  )
     .listen({ proxy: ACCESS_LOG_SOCKET, agent: `/${REQUEST_LOG_SOCKET}` })
     .catch((error: unknown) => log('failed to start the request log', { error }));
   return requests;
@@ -61,7 +65,7 @@ if (process.argv[2] === 'wait') {
   void awaitController().then(() => process.exit());
 } else {
   const logger = { ...silentLogger, info: log, warn: log, error: log, isEnabled: () => true };
-  const requests = logsRequests === undefined ? undefined : startRequestLog(logger);
+  const requests = exportQueue === undefined ? undefined : startRequestLog(logger);
   void createDefaultCertificate(clock.now()).then((defaultCertificate) =>
     new Controller(
       { acme: loadAcmeSettings(), defaultCertificate },

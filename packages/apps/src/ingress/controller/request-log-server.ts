@@ -8,7 +8,6 @@ import { rmSync } from 'node:fs';
 import { createServer } from 'node:http';
 import { createServer as createHttp2Server, type ServerHttp2Session, type ServerHttp2Stream } from 'node:http2';
 import { gunzipSync } from 'node:zlib';
-import { EXPORT_QUEUE } from '../layout.js';
 import { decodeAccessRecords } from './access-records.js';
 import type { RequestLog } from './request-log.js';
 
@@ -19,6 +18,7 @@ const HEADER_BYTES = 5;
 /** Takes the records of the proxy on one socket, and answers the node's agent on another. */
 export class RequestLogServer {
   readonly #log: RequestLog;
+  readonly #exportQueue: number;
   readonly #logger: Logger;
   readonly #sessions = new Set<ServerHttp2Session>();
   readonly #receiver = createHttp2Server()
@@ -29,8 +29,10 @@ export class RequestLogServer {
     response.writeHead(status).end(body);
   });
 
-  constructor(log: RequestLog, logger: Logger) {
+  /** @param exportQueue - the number of records that the proxy holds back at most */
+  constructor(log: RequestLog, exportQueue: number, logger: Logger) {
     this.#log = log;
+    this.#exportQueue = exportQueue;
     this.#logger = logger;
   }
 
@@ -63,7 +65,7 @@ export class RequestLogServer {
       );
       this.#log.add(records);
       // The proxy drops records only from a full queue, which it then sends as one batch.
-      if (records.length >= EXPORT_QUEUE) this.#log.miss();
+      if (records.length >= this.#exportQueue) this.#log.miss();
     } catch (error) {
       this.#log.miss();
       this.#logger.warn('failed to read requests from the proxy', { error });
