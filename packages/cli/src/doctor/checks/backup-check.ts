@@ -1,4 +1,5 @@
 import { judgeBackup } from '@steppe/apps/internal';
+import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
 import { judgeRegion, type BackupRecords, type OwnedRecord } from '../../backups/backup-records.js';
 import { formatSpan } from '../../format/time.js';
@@ -8,7 +9,7 @@ import { given, type Check, type Facts, type Finding } from './check.js';
 const OF_THE_RUN =
   'Remove the cause; `steppe job status -namespace=steppe.backups backups` shows the runs. `steppe backups enable` tries the repository, replaces a lost node, and takes another as -node. Then run `steppe backups run`.';
 const OF_THE_APP =
-  'Remove the cause, and run `steppe backups run`. `steppe app volume save` shows what the "backup" command of an app prints.';
+  'Remove the cause, and run `steppe backups run`. If it is the "backup" command, `steppe app volume save -namespace=NAMESPACE -name=APP VOLUME FILE` shows its output.';
 
 const ageOf = (record: OwnedRecord | undefined, nowMs: number): string =>
   record?.goodMs === undefined ? 'none' : `${formatSpan(nowMs - record.goodMs)} old`;
@@ -20,7 +21,16 @@ function findingsOf(records: BackupRecords, nowMs: number): readonly Finding[] {
     // What has hit the whole run is one finding.
     if (problem === undefined || (problem.isShared && whole !== undefined)) return [];
     const subject = `app ${shorten(record.app)} in ${record.namespace}`;
-    return [{ severity: 'warning', subject, cause: problem.cause, remedy: problem.isShared ? OF_THE_RUN : OF_THE_APP }];
+    const values = { NAMESPACE: shellWord(record.namespace), APP: shellWord(record.app) };
+    return [
+      {
+        severity: 'warning',
+        subject,
+        cause: problem.cause,
+        remedy: problem.isShared ? OF_THE_RUN : OF_THE_APP,
+        values,
+      },
+    ];
   });
   return whole === undefined
     ? ofApps
