@@ -204,3 +204,14 @@ test('enable refuses what cannot work, before it changes anything', async () => 
   await shop.useToken();
   expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('management token'));
 });
+
+test('a backup command without a volume is refused, because nothing would save its files', async () => {
+  const shop = await Shop.create({ backup: 'true' });
+  expect(await shop.run('deploy')).toMatchObject(refusal('needs "volumes"'));
+});
+
+test('doctor names unreadable records only if it can read other jobs', () => {
+  const denied = { missing: 'the token lacks list-jobs' };
+  const applies = (jobs: object): unknown => BACKUP_CHECK.applies?.({ region: { backups: denied, jobs } } as Facts);
+  expect([applies(denied), applies({ value: [] })]).toEqual([false, true]);
+});
