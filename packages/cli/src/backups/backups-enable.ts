@@ -100,10 +100,7 @@ export const backupsEnable = defineCommand({
     const dueMs = nextRunMs(settings) ?? 0;
     await setDue(session, dueMs);
     io.writeOut(`Backups are on. The next is at ${formatUpcoming(new Date(dueMs).toJSON())}.\n`);
-    if (earlier !== undefined && !isSameNode)
-      warnTo(io)(
-        'the token of the earlier node is revoked, but it has also had the passphrase and the credentials. If others may have its disk, change to a new repository',
-      );
+    if (earlier !== undefined && !isSameNode) warnTo(io)(moveWarning(session, stored?.token.accessor));
     if (isSameNode && record?.goodMs !== undefined && stored?.repository.url === repository.url) {
       io.writeOut('`steppe backups run` makes one now.\n');
       return 0;
@@ -112,6 +109,15 @@ export const backupsEnable = defineCommand({
     return runNow(session);
   },
 });
+
+/** A restore hands the oldest management token to the operator, which may be that of the job. */
+export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierToken: string | undefined): string {
+  const token =
+    caller === earlierToken
+      ? `your own token was that of the earlier node, and is still valid. Switch to one from \`steppe acl token create -type=management\`, and run \`steppe acl token delete ${caller}\``
+      : 'the token of the earlier node is revoked';
+  return `${token}. That node has also had the passphrase and the credentials, so change to a new repository if others may have its disk`;
+}
 
 /** The job runs the helper of apps to read their volumes. Outside of a bundle, that is among its dependencies. */
 function listJobProgram(): ReturnType<typeof listProgram> {

@@ -10,6 +10,7 @@ import { Deadline } from '../doctor/facts/deadline.js';
 import { RegionReader } from '../doctor/facts/region-reader.js';
 import { refusal, Shop, skipPauses } from '../testing/shop.js';
 import { listRecords, REGION_RECORD } from './backup-records.js';
+import { moveWarning } from './backups-enable.js';
 import { backupsJob, DEFAULTS } from './backups-job.js';
 import { backUpApps } from './job/back-up-apps.js';
 import { BackupRun, type RunDeps } from './job/backup-run.js';
@@ -214,4 +215,9 @@ test('doctor names unreadable records only if it can read other jobs', () => {
   const denied = { missing: 'the token lacks list-jobs' };
   const applies = (jobs: object): unknown => BACKUP_CHECK.applies?.({ region: { backups: denied, jobs } } as Facts);
   expect([applies(denied), applies({ value: [] })]).toEqual([false, true]);
+});
+
+test('a move calls the earlier token revoked only if the caller does not use it', () => {
+  expect(moveWarning({ caller: 'own' }, 'job')).toContain('is revoked');
+  expect(moveWarning({ caller: 'job' }, 'job')).toMatch(/still valid.*token delete job/);
 });
