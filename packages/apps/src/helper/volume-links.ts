@@ -2,7 +2,7 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseStrings } from './json-strings.js';
 
-/** Makes directories of the project lead to volumes, which cannot be mounted there. @param links - JSON, with targets by paths */
+/** Makes directories of the project lead to the mounts of its volumes. @param links - JSON, with targets by paths */
 export function linkVolumes(local: string, links: string): void {
   for (const [name, target] of parseStrings(links)) {
     const path = join(local, name);
