@@ -58,3 +58,15 @@ test('comments and documents use the terms of the glossary', () => {
   );
   expect(findings).toEqual([]);
 });
+
+test('guides leave the versions of Steppe to docs/reference/earlier-versions.md', () => {
+  const guides = ['start', 'concepts', 'jobs', 'operating', 'extending', 'alone'].flatMap((name) =>
+    filesIn(join(root, 'docs', name)).filter((path) => path.endsWith('.md')),
+  );
+  const findings = guides.flatMap((path) =>
+    readProse(path)
+      .filter((line) => /(?<![\d.])0\.\d{1,2}\.0(?!\.?\d)/.test(line))
+      .map((line) => `${relative(root, path)}: ${line.trim()}`),
+  );
+  expect(findings).toEqual([]);
+});
