@@ -40,6 +40,7 @@ const TASKS = {
   turbo: { command: ['turbo', 'run'] },
   format: { command: ['biome', 'format', '--write', '.'] },
   generate: { command: node('scripts/generate.mjs') },
+  docs: { command: node('scripts/site.mjs') },
   test: { command: node('scripts/test.mjs') },
   start: steppe('agent', '-dev', ...examples),
   steppe: steppe(),

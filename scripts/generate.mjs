@@ -2,10 +2,9 @@
 import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { fileURLToPath, pathToFileURL } from 'node:url';
-import { build } from 'esbuild';
+import { fileURLToPath } from 'node:url';
 import { updatePages } from '../bench/results-page.mjs';
-import { lmdbBinary } from './packaging/lmdb-binary.mjs';
+import { importSource } from './import-source.mjs';
 
 const root = fileURLToPath(new URL('..', import.meta.url));
 const API_REPORT = 'test/api-report';
@@ -35,31 +34,6 @@ async function writeApiReport() {
   const reports = entryReports(root);
   for (const path of list(API_REPORT)) if (!reports.has(basename(path))) rmSync(join(root, path));
   for (const [file, text] of reports) write(`${API_REPORT}/${file}`, text);
-}
-
-/**
- * Loads a TypeScript module, with the sources of the packages that it imports.
- * @param {string} path
- */
-async function importSource(path) {
-  const outfile = join(root, '.cache/generate', `${basename(path, '.ts')}.mjs`);
-  await build({
-    entryPoints: [join(root, path)],
-    outfile,
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    target: 'node20.19',
-    conditions: ['@steppe/source'],
-    external: ['@swc/core'],
-    plugins: [lmdbBinary],
-    // CommonJS dependencies call `require` for Node's own modules.
-    banner: {
-      js: "import { createRequire as createRequireOfBundle } from 'node:module'; const require = createRequireOfBundle(import.meta.url);",
-    },
-    logLevel: 'error',
-  }).catch(() => process.exit(1));
-  return import(pathToFileURL(outfile).href);
 }
 
 /**

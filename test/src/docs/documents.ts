@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 
-const SKIPPED = new Set(['node_modules', 'dist', '.git', '.cache', '.turbo', 'tarballs']);
+const SKIPPED = new Set(['node_modules', 'dist', '.git', '.cache', '.temp', '.turbo', 'tarballs']);
 
 interface Sample {
   readonly language: string;
