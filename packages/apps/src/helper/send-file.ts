@@ -67,11 +67,11 @@ function rangeOf({ method, headers }: IncomingMessage, { size, mtime }: Stats): 
   return { start: Number(first), end: Math.min(size - 1, Number(last || size)) };
 }
 
-/** Engines such as Unity ask for these by their full names, and leave the unpacking to the browser. */
-const LOADED_BY_PAGES = /\.(?:m?js|css|wasm|data|symbols\.json)\.(?:br|gz)$/;
+/** Visitors save these. Pages ask for other packed files by their full names, and leave the unpacking to the browser. */
+const ARCHIVE = /\.(?:tar|cpio|img|iso|sql|dump)\.(?:br|gz)$/;
 
 function contentHeaders(file: string, isEncoded: boolean): OutgoingHttpHeaders {
-  const encoding = isEncoded || LOADED_BY_PAGES.test(file) ? ENCODINGS[extname(file)] : undefined;
+  const encoding = isEncoded || !ARCHIVE.test(file) ? ENCODINGS[extname(file)] : undefined;
   const type = lookup(encoding === undefined ? file : file.slice(0, -'.gz'.length));
   return {
     ...(typeof type === 'string' && { 'Content-Type': type === 'text/html' ? `${type};charset=utf-8` : type }),

@@ -28,6 +28,7 @@ const ASSETS = {
   up: '-> ../..',
   'b.tar.gz': 'packed',
   'game.wasm.gz': 'packed',
+  'cities.json.gz': 'packed',
 };
 const PROGRAMS = {
   'app/server.cjs': "require('http').createServer((_, response) => response.writeHead(404).end('app')).listen(0)",
@@ -227,7 +228,8 @@ describe.each([
       ['inner', 'outer', 'up/key'].map(async (name) => (await server.ask(`GET /assets/${name}`)).body),
     );
     expect(bodies).toEqual([DIGITS, expect.not.stringContaining('sesame'), expect.not.stringContaining('sesame')]);
-    expect((await server.ask('GET /assets/game.wasm.gz')).header('Content-Encoding')).toBe('gzip');
+    for (const name of ['game.wasm.gz', 'cities.json.gz'])
+      expect((await server.ask(`GET /assets/${name}`)).header('Content-Encoding')).toBe('gzip');
     const { header } = await server.ask('GET /assets/b.tar.gz', 'Accept-Encoding: gzip');
     expect(['Content-Type', 'Content-Encoding', 'Content-Security-Policy'].map(header)).toEqual([
       'application/gzip',
