@@ -64,8 +64,10 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
       outcomes.filter((outcome) => 'reason' in outcome),
     ),
   );
+  const optional = allGaps.filter((gap) => CHECKS.some(({ id, isOptional }) => id === gap.id && isOptional === true));
+  const required = allGaps.filter((gap) => !optional.includes(gap));
   // A client machine should have no token, so its lack must not keep a healthy one from passing.
-  const gaps = allGaps.filter(({ reason }) => facts.machine.program === 'steppe' || reason !== NO_TOKEN);
+  const gaps = required.filter(({ reason }) => facts.machine.program === 'steppe' || reason !== NO_TOKEN);
   const worst = findings[0]?.severity ?? 'info';
   const withoutFindings = gaps.length > 0 ? 'unknown' : 'ok';
   return {
@@ -74,7 +76,12 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
     gaps,
     passed: results.filter(({ outcomes }) => outcomes.length === 0).map(({ id }) => id),
     skipped: [...skipped],
-    notes: [...backupNotes(facts), ...notesOf(facts, skipped), ...(gaps.length < allGaps.length ? [ONLY_LOCAL] : [])],
+    notes: [
+      ...backupNotes(facts),
+      ...notesOf(facts, skipped),
+      ...optional.map(({ id, reason }) => `${id} was not checked: ${reason}.`),
+      ...(gaps.length < required.length ? [ONLY_LOCAL] : []),
+    ],
   };
 }
 

@@ -43,6 +43,8 @@ export interface Check {
   readonly kinds?: readonly string[];
   /** Default: always. */
   readonly applies?: (facts: Facts) => boolean;
+  /** Whether its gaps are only notes, because it needs more rights than the manual asks for. */
+  readonly isOptional?: boolean;
   readonly judge: (facts: Facts) => readonly Outcome[];
 }
 

@@ -5,6 +5,7 @@ const SUBJECT = 'ingress';
 
 export const TRAEFIK_CHECK: Check = {
   id: 'jobs.traefik',
+  isOptional: true,
   applies: ({ region: { domains } }) => domains?.traefik !== undefined,
   judge: ({ region: { domains } }) =>
     domains?.traefik === undefined
