@@ -64,6 +64,7 @@ export { processOf } from '../status/app-allocations.js';
 export { judgeApp } from '../status/app-health.js';
 export { listApps } from '../status/app-list.js';
 export { selectLogs } from '../status/app-logs.js';
+export { hasPrivatePort } from '../status/private-port.js';
 export { readAppReport } from '../status/app-report.js';
 export type { ShownStatus } from '../status/app-report.js';
 export {

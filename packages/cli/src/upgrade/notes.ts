@@ -1,9 +1,9 @@
 import type { Job, Task, TaskGroup } from '@steppe/api';
-import { hasFaultyHelper, type IngressSettings } from '@steppe/apps/internal';
+import { hasFaultyHelper, hasPrivatePort, type IngressSettings } from '@steppe/apps/internal';
 import type { AgentConfig } from '@steppe/config';
 import { JOB_WIRE } from '@steppe/domain';
 import { APP_META, BUILD_RULES, isAppService, marksOf } from '@steppe/domain/apps/internal';
-import { ingressTagProblems, isIngress, termsOf } from '@steppe/domain/internal';
+import { domainsInTags, ingressTagProblems, isIngress, termsOf } from '@steppe/domain/internal';
 import { join } from 'node:path';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
@@ -49,12 +49,21 @@ function hasTagProblems(job: Job, ingress: IngressSettings | undefined): boolean
   return ingressTagProblems(JOB_WIRE.decode(job, 'Job'), terms, isAppService(marksOf(job))).length > 0;
 }
 
+const isIngressJob = ({ Namespace, ID }: Job): boolean => isIngress(Namespace ?? '', ID ?? '');
+const hasDomain = ({ Services }: TaskGroup): boolean =>
+  Services?.some(({ Tags }) => domainsInTags(Tags ?? []).length > 0) === true;
+
 /** The most harmful are first. */
 export const JOB_NOTES: readonly Note<Job, [ingress: IngressSettings | undefined]>[] = [
   {
     version: '0.6.0',
-    applies: ({ Namespace, ID }) => isIngress(Namespace ?? '', ID ?? ''),
+    applies: (job, ingress) => isIngressJob(job) && ingress?.controller?.isIssuer !== true,
     text: 'An upgrade does not replace the ingress. Until you run `steppe ingress enable` after it, any served namespace can end the ingress with a tag.',
+  },
+  {
+    version: '0.6.0',
+    applies: (job, ingress) => isIngressJob(job) && ingress?.version === undefined && ingress?.isDefaultImage !== true,
+    text: 'Its Traefik may have known security holes, as 3.7.1 has. After the upgrade, `steppe ingress enable -update` checks the version, and updates it or says how.',
   },
   {
     version: '0.6.0',
@@ -67,6 +76,11 @@ export const JOB_NOTES: readonly Note<Job, [ingress: IngressSettings | undefined
     applies: ({ Meta }) =>
       [BUILD_RULES.earlier, BUILD_RULES.recorded].map(String).includes(Meta?.[APP_META.rules] ?? ''),
     text: 'Unless package.json has "buildEnv", the build of this app keeps getting all stored values, so whoever can store one may run code on the machine that deploys. List what it needs. With -output, do so before you upgrade, because a fresh checkout gets only the public ones.',
+  },
+  {
+    version: '0.6.0',
+    applies: (job) => isAppService(marksOf(job)) && groupsOf(job).some(hasDomain) && !hasPrivatePort(job),
+    text: 'Any host that reaches a node reaches the instances of this app, past the ingress. Once servers and nodes are upgraded, `steppe deploy -private-port` closes them.',
   },
   {
     version: '0.5.0',
@@ -170,6 +184,17 @@ export const MACHINE_NOTES: readonly Note<Machine>[] = [
     applies: ({ config }) => (config.extension ?? []).length > 0,
     text: 'If an extension has logged a request, a response or the options of a client under 0.5.0, stored logs hold their secrets, such as ACL tokens. Replace those secrets.',
     detail: describeStoredLogs,
+  },
+  {
+    version: '0.6.0',
+    applies: ({ config }) => (config.extension ?? []).some(({ strict }) => strict === true),
+    text: 'In strict mode, a wrapper such as { ...inner } that has lost methods of its service stops the start. With strict = false, the agent only names them.',
+  },
+  {
+    version: '0.6.0',
+    applies: ({ config }) => config.server.enabled && config.limits.httpMaxActiveRequests !== 0,
+    isGeneral: true,
+    text: 'A server answers 429 to a caller that floods it, so such scripts must wait for Retry-After. After the upgrade, limits { http_max_active_requests = 0 } turns that off.',
   },
   {
     version: '0.4.0',

@@ -6,7 +6,7 @@ import type { AgentCheck } from './check-machine.js';
 import { JOB_NOTES, MACHINE_NOTES } from './notes.js';
 
 const MAX_NAMES = 10;
-/** The notes of the last release and of this version stay true after the upgrade, so they are always shown. */
+/** The notes of the last release and of this version stay true after the upgrade, so all but the general ones are always shown. */
 const RECENT_VERSIONS = new Set(
   [...new Set([...JOB_NOTES, ...MACHINE_NOTES].map(({ version }) => version))].toSorted(compareVersionTexts).slice(-2),
 );
@@ -15,7 +15,8 @@ type Versioned = Pick<(typeof MACHINE_NOTES)[number], 'version' | 'isGeneral'>;
 
 /** @param from - `undefined` if the earlier version is not known */
 const isDue = ({ version, isGeneral = false }: Versioned, from: string | undefined): boolean =>
-  RECENT_VERSIONS.has(version) || (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
+  (RECENT_VERSIONS.has(version) && !isGeneral) ||
+  (from === undefined ? !isGeneral : compareVersionTexts(from, version) < 0);
 
 export const oldestOf = (versions: readonly (string | undefined)[]): string | undefined =>
   versions.filter((version) => version !== undefined).toSorted(compareVersionTexts)[0];

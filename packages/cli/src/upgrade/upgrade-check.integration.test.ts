@@ -36,6 +36,10 @@ const template = (EmbeddedTmpl: string) => ({ task: { Templates: [{ EmbeddedTmpl
 const signalled = (Driver: string) => ({ task: { Driver, Templates: [{ ChangeMode: 'signal' }] } });
 const sticky = (group = {}) => ({ group: { Volumes: { data: { Sticky: true } }, ...group } });
 const vault = (AllowTokenExpiration: boolean) => ({ task: { Vault: { ChangeMode: 'restart', AllowTokenExpiration } } });
+const withDomain = (Meta: object) => ({
+  job: { Type: 'service', Meta: { steppe_deploy: 'true' } },
+  group: { Name: 'web', Meta, Services: [{ Tags: ['traefik.http.routers.steppe_a.rule=Host(`a.test`)'] }] },
+});
 const denying = (drivers: string) => `client {\n enabled = true\n options { "driver.denylist" = "${drivers}" }\n}`;
 
 test.each([
@@ -68,6 +72,7 @@ test.each([
   ['ignores canary', sticky({ Update: { Canary: 1 } }), sticky()],
   ['stop_on_client_after', { group: { Disconnect: { StopOnClientAfter: 1 } } }, {}],
   ['batch token', vault(false), vault(true)],
+  ['past the ingress', withDomain({}), withDomain({ steppe_private_ports: 'http' })],
 ])('the note with "%s" names only the job that it concerns', async (text, yes, no) => {
   const { out } = await check(['-from=0.2.0'], { jobs: [jobSpec('yes', yes), jobSpec('no', no)] });
   expect(out).toMatch(new RegExp(`\\* job team/yes \\(since .*\\n.*${text}`));
@@ -99,6 +104,22 @@ test('an agent with an extension is told which of its stored logs may hold secre
   );
   expect(out).not.toContain('the system log');
   expect((await check(['-from=0.5.0'], { config: logs })).out).not.toContain('secrets');
+});
+
+test('an extension in strict mode is told of wrappers', async () => {
+  const outputOf = async (strict: boolean) =>
+    (await check(['-from=0.5.0'], { config: `${CLIENT}extension "acme" { module = "acme.mjs" strict = ${strict} }` }))
+      .out;
+  expect(await outputOf(true)).toContain('lost methods');
+  expect(await outputOf(false)).not.toContain('lost methods');
+});
+
+test('a server that will refuse floods is told so until it is upgraded', async () => {
+  const config = 'server { enabled = true bootstrap_expect = 1 }\n';
+  const unlimited = `${config}limits { http_max_active_requests = 0 }`;
+  expect((await check(['-from=0.5.0'], { config })).out).toContain('answers 429');
+  expect((await check(['-from=0.6.0'], { config })).out).not.toContain('answers 429');
+  expect((await check(['-from=0.5.0'], { config: unlimited })).out).not.toContain('answers 429');
 });
 
 test('without a known version, only the notes for nearly everybody are left out', async () => {
@@ -187,6 +208,9 @@ test('jobs of served namespaces are named if the ingress will leave out their ta
   expect(await outputOf({})).toMatch(/does not replace the ingress[^]*\* job team\/yes \(since .*\n.*Traefik tags/);
   for (const changes of [{ namespaces: [] }, { terms: [{ namespace: 'team', trust: ['all'] }] }])
     expect(await outputOf(changes)).not.toContain('Traefik tags');
+  expect(await outputOf({})).toContain('known security holes');
+  const updated = { version: '3.7.23', controller: { source: '', module: '', isIssuer: true } };
+  expect(await outputOf(updated)).not.toContain('job steppe-ingress/');
 });
 
 test.each<[string, Script[string], unknown]>([
