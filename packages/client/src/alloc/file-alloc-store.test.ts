@@ -1,7 +1,7 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
-import { MetricsRegistry } from '@steppe/runtime';
-import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
-import { readdirSync, readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
+import { Deferred, MetricsRegistry } from '@steppe/runtime';
+import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
+import { existsSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { allocId, exampleAlloc, exampleTask } from '../testing/example-alloc.js';
 import type { AllocRecord } from './alloc-record.js';
@@ -19,9 +19,10 @@ const record = (n: number): AllocRecord => {
 };
 const create = async () => {
   const logger = new RecordingLogger();
-  const store = new FileAllocStore(join(directory, 'allocs'), { logger });
+  const flush = jest.fn<(directory: string) => Promise<void>>().mockResolvedValue();
+  const store = new FileAllocStore(join(directory, 'allocs'), { logger, flush });
   await store.load();
-  return { logger, store };
+  return { logger, store, flush };
 };
 const file = (n: number): string => join(directory, 'allocs', `${allocId(n)}.json`);
 
@@ -121,4 +122,51 @@ test.each(['save', 'close'] as const)('an unsaved record is a fault until the ne
   expect(logger.faults.messages).toEqual(['the records of allocations cannot be saved']);
   await writer[step]();
   expect(logger.faults.messages).toEqual([]);
+});
+
+test('does not write a record again that has not changed', async () => {
+  const { store, flush } = await create();
+  await store.save(record(1));
+  const { ino } = statSync(file(1));
+  await store.save(record(1));
+  expect(statSync(file(1)).ino).toBe(ino);
+  expect(flush.mock.calls).toEqual([[join(directory, 'allocs')]]);
+});
+
+test.each([
+  ['removed', () => rmSync(file(1))],
+  ['overwritten', () => writeFileSync(file(1), ' '.repeat(statSync(file(1)).size))],
+])('writes an unchanged record again if its file has been %s', async (_, damage) => {
+  const { store } = await create();
+  await store.save(record(1));
+  damage();
+  await store.save(record(1));
+  expect(await store.load()).toEqual([record(1)]);
+});
+
+test('writes an unchanged record again after its flush has failed, and after a restart', async () => {
+  const { store, flush } = await create();
+  await store.save({ ...record(1), acknowledged: 'y' });
+  flush.mockRejectedValueOnce(new Error('I/O error'));
+  await expect(store.save(record(1))).rejects.toThrow('I/O error');
+  await store.save(record(1));
+  expect(flush).toHaveBeenCalledTimes(3);
+  const next = await create();
+  await next.store.save(record(1));
+  expect(next.flush).toHaveBeenCalledTimes(1);
+});
+
+test('records that are renamed during a flush of the directory wait for one further flush', async () => {
+  const { store, flush } = await create();
+  const [first, reason] = [new Deferred<void>(), new Error('I/O error')];
+  flush.mockReturnValueOnce(first.promise).mockRejectedValueOnce(reason);
+  const saved = store.save(record(1));
+  await eventually(() => expect(flush).toHaveBeenCalledTimes(1));
+  const later = [2, 3, 4, 5];
+  const outcomes = Promise.allSettled(later.map((n) => store.save(record(n))));
+  await eventually(() => expect(later.filter((n) => existsSync(file(n)))).toEqual(later));
+  first.resolve();
+  await saved;
+  expect(await outcomes).toEqual(later.map(() => ({ status: 'rejected', reason })));
+  expect(flush).toHaveBeenCalledTimes(2);
 });

@@ -1,9 +1,11 @@
 import { isUuid } from '@steppe/domain';
 import type { Logger, Metrics } from '@steppe/runtime';
-import { makeDirectoryDurably, replaceFile } from '@steppe/runtime/internal';
+import { makeDirectoryDurably, replaceFile, syncDirectory } from '@steppe/runtime/internal';
 import { encodeJson, errorMessage, JsonSnapshot } from '@steppe/values';
+import { readFileSync } from 'node:fs';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { Batches } from '../alloc-fs/batches.js';
 import { keepUnreadable, readRecordFile } from '../host/record-file.js';
 import { CLIENT_METRICS } from '../metrics.js';
 import type { AllocRecord, AllocStore } from './alloc-record.js';
@@ -12,6 +14,13 @@ import { decodeAllocRecord, FORMAT } from './stored-alloc-record.js';
 const SUFFIX = '.json';
 
 const UNFINISHED = `${SUFFIX}.new`;
+
+interface FileAllocStoreDeps {
+  readonly logger: Logger;
+  readonly metrics?: Metrics;
+  /** Flushes the entries of a directory. */
+  readonly flush?: (directory: string) => Promise<void>;
+}
 
 /** Stores each allocation in a file that only its owner may read, and replaces it atomically. */
 export class FileAllocStore implements AllocStore {
@@ -24,11 +33,16 @@ export class FileAllocStore implements AllocStore {
   readonly #unreadable = new Map<string, string>();
   /** Unreadable records without a copy yet, by allocation id. */
   readonly #uncopied = new Set<string>();
+  /** The length of each record whose latest save has succeeded, by allocation id. */
+  readonly #flushed = new Map<string, number>();
+  /** Records that are renamed during one flush of the directory share the next. */
+  readonly #flushes: Batches<string>;
 
-  constructor(directory: string, { logger, metrics }: { readonly logger: Logger; readonly metrics?: Metrics }) {
+  constructor(directory: string, { logger, metrics, flush = syncDirectory }: FileAllocStoreDeps) {
     this.#directory = directory;
     this.#logger = logger;
     this.#metrics = metrics;
+    this.#flushes = new Batches({ collect: async () => undefined, run: () => flush(directory) });
   }
 
   async load(): Promise<readonly AllocRecord[]> {
@@ -49,16 +63,24 @@ export class FileAllocStore implements AllocStore {
   }
 
   async save(record: AllocRecord): Promise<void> {
-    const file = this.#file(record.allocation.id);
-    if (this.#uncopied.has(record.allocation.id)) await this.#keepCopy(record.allocation.id);
+    const { id } = record.allocation;
+    const file = this.#file(id);
+    if (this.#uncopied.has(id)) await this.#keepCopy(id);
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
+    // A task's start asks for a save only to wait for the earlier ones. Reading the file lets a save still repair it.
+    if (this.#flushed.get(id) === text.length && hasContent(file, text)) return;
+    this.#flushed.delete(id);
     // Each task start waits for several of these writes, and blocks on this disk anyway.
-    await replaceFile(file, text, { mayBlock: true });
+    await replaceFile(file, text, { mayBlock: true, flush: 'file' });
+    const failure = await this.#flushes.add(id);
+    if (failure !== undefined) throw failure as Error;
+    this.#flushed.set(id, text.length);
   }
 
   async remove(allocId: string): Promise<void> {
     if (this.#uncopied.has(allocId)) await this.#keepCopy(allocId);
+    this.#flushed.delete(allocId);
     await rm(this.#file(allocId), { force: true });
   }
 
@@ -98,6 +120,14 @@ export class FileAllocStore implements AllocStore {
   #file(allocId: string): string {
     if (!isUuid(allocId)) throw new Error(`invalid allocation id: ${JSON.stringify(allocId)}`);
     return join(this.#directory, `${allocId}${SUFFIX}`);
+  }
+}
+
+function hasContent(file: string, text: string): boolean {
+  try {
+    return readFileSync(file, 'utf8') === text;
+  } catch {
+    return false;
   }
 }
 
