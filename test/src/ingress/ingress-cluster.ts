@@ -30,7 +30,8 @@ const serverText = (version: string): string => `
 
 /** A cluster with Traefik on its clients, and Pebble on the workstation. */
 export class IngressCluster extends InitCluster {
-  async startPebble(): Promise<void> {
+  /** @param nodes - the hosts that get Traefik */
+  async startPebble({ validDays = 10, nodes = 'client' } = {}): Promise<void> {
     const pebble = {
       listenAddress: '10.0.0.2:14000',
       managementListenAddress: '10.0.0.2:15000',
@@ -38,15 +39,15 @@ export class IngressCluster extends InitCluster {
       tlsPort: 443,
       certificate: 'pebble.pem',
       privateKey: 'pebble.key',
-      certificateValidityPeriod: 10 * 86_400,
+      certificateValidityPeriod: validDays * 86_400,
     };
     await this.run(`(cd /run/shared
-      openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble -addext subjectAltName=IP:10.0.0.2 -keyout pebble.key -out pebble.pem
+      test -e pebble.pem || openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble -addext subjectAltName=IP:10.0.0.2 -keyout pebble.key -out pebble.pem
       echo '${JSON.stringify({ pebble })}' > pebble.json
       PEBBLE_VA_NOSLEEP=1 PEBBLE_WFE_NONCEREJECT=0 setsid ${programOnPath('pebble')} -config pebble.json > /run/pebble.log 2>&1 &)`);
     await this.run(`curl -sSf --cacert /run/shared/pebble.pem -o ${ROOTS} https://10.0.0.2:15000/roots/0`);
     await this.reader.on(
-      'client',
+      nodes,
       `touch /usr/local/bin/traefik; mount --bind ${programOnPath('traefik')} /usr/local/bin/traefik`,
     );
   }

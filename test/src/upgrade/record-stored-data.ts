@@ -1,19 +1,33 @@
-// `node record-stored-data.js RELEASE [ARCHIVE...]`: writes its files in `test/stored-data`. Needs root on Linux, etcd 3.4, Vault and GNU tar.
+// `node record-stored-data.js RELEASE [ARCHIVE...]`: writes its files in `test/stored-data`. Its README lists what that needs.
 import { execFileSync } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { APP_NETWORK, populateApp } from './app-workload.js';
+import { populateImages } from './image-workload.js';
+import { populateMachine } from './machine-workload.js';
 import { MANAGEMENT_TOKEN, RegionOperator } from './region-operator.js';
 import { startEtcd, startRelease } from './release-agents.js';
-import { APP_RELEASES, buildRelease, RELEASES, SECURE_RELEASES, type Release } from './releases.js';
+import {
+  APP_RELEASES,
+  buildRelease,
+  MACHINE_RELEASES,
+  RELEASES,
+  REMOVING_RELEASES,
+  SECURE_RELEASES,
+  type Release,
+} from './releases.js';
+import { populateRemoved } from './removal-workload.js';
 import { RECORDED_MS, SecureRegion } from './secure-region.js';
 import { populateSecure } from './secure-workload.js';
 import { registerLongJob, templateFor } from './storage-format.js';
 import {
   appArchiveOf,
   archiveOf,
+  imagesArchiveOf,
+  machineArchiveOf,
+  removedArchiveOf,
   NEUTRAL,
   secureArchiveOf,
   snapshotOf,
@@ -23,7 +37,7 @@ import {
 import { populate } from './workload.js';
 
 const INSIDE = '--in-namespaces';
-const ARCHIVES = ['app', 'secure', 'lmdb', 'external-etcd', 'own-etcd'];
+const ARCHIVES = ['machine', 'images', 'removed', 'app', 'secure', 'lmdb', 'external-etcd', 'own-etcd'];
 
 const run = (program: string, ...args: readonly string[]): void =>
   void execFileSync(program, args, { stdio: 'inherit' });
@@ -71,6 +85,19 @@ async function recordApp(release: Release): Promise<void> {
   pack(directory, appArchiveOf(release));
 }
 
+/** Packs the directory that a workload has filled. */
+async function recordWith(
+  release: Release,
+  archive: string,
+  workload: (release: Release, checkout: string, directory: string) => Promise<void>,
+): Promise<void> {
+  const directory = join(NEUTRAL, basename(archive, '.tar.gz'));
+  await workload(release, join(NEUTRAL, release), directory);
+  // Several tasks have the same large program.
+  run('hardlink', '--quiet', '--ignore-time', '--minimum-size=20K', directory);
+  pack(directory, archive);
+}
+
 function pack(directory: string, archive: string): void {
   // As after a reboot, no volume is mounted.
   const mounts = readFileSync('/proc/self/mounts', 'utf8').split(/\s/);
@@ -97,6 +124,12 @@ if (process.argv[3] === INSIDE) {
   writeFileSync('/run/boot_id', `${randomUUID()}\n`);
   run('mount', '--bind', '/run/boot_id', '/proc/sys/kernel/random/boot_id');
   process.chdir(NEUTRAL);
+  if (isWanted('machine') && MACHINE_RELEASES.includes(chosen))
+    await recordWith(chosen, machineArchiveOf(chosen), populateMachine);
+  if (isWanted('images') && MACHINE_RELEASES.includes(chosen))
+    await recordWith(chosen, imagesArchiveOf(chosen), populateImages);
+  if (isWanted('removed') && REMOVING_RELEASES.includes(chosen))
+    await recordWith(chosen, removedArchiveOf(chosen), populateRemoved);
   if (isWanted('app') && APP_RELEASES.includes(chosen)) await recordApp(chosen);
   if (isWanted('secure') && SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
   for (const stored of STORED_REGIONS.filter(({ release, engine }) => release === chosen && isWanted(engine)))

@@ -18,6 +18,8 @@ export interface AgentPlan {
   readonly server?: string;
   /** Content of the `client` block; absent for a server without a node. */
   readonly client?: string;
+  /** Further `plugin` blocks of a node. */
+  readonly plugins?: string;
 }
 
 /** Starts an agent of a built checkout, with ACLs. */
@@ -49,7 +51,7 @@ export function startEtcd(cluster: Cluster, host: string): void {
 }
 
 /** The configuration is valid in every release, so that any build can run on the data. */
-function configuration({ server, client }: AgentPlan): string {
+function configuration({ server, client, plugins = '' }: AgentPlan): string {
   const node = `client {
       enabled = true
       network_interface = "lo"
@@ -58,7 +60,8 @@ function configuration({ server, client }: AgentPlan): string {
       gc_inode_usage_threshold = 100
       ${client}
     }
-    plugin "raw_exec" { config { enabled = true } }`;
+    plugin "raw_exec" { config { enabled = true } }
+    ${plugins}`;
   return `acl { enabled = true }
     log_ring { enabled = true max_age = "876000h" }
     server {

@@ -17,11 +17,19 @@ export const LAST_RELEASE: Release = '9ace4ac8';
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
 
+export const isAfter = (release: Release, earlier: Release): boolean => !isSince(earlier, release);
+
 /** Releases that have `init` and `join`. */
 export const SECURE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '8ca84cc7'));
 
 /** Releases that have `steppe app` and `steppe ingress`. */
 export const APP_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, 'c4a3c6ba'));
+
+/** Releases that have `steppe machine`, and record which namespace has pulled an image. */
+export const MACHINE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '9ace4ac8'));
+
+/** Releases that have `steppe machine remove`. */
+export const REMOVING_RELEASES: readonly Release[] = RELEASES.filter((release) => isAfter(release, '9ace4ac8'));
 
 /** The oldest and the newest, so that the usual run does not grow with each release; all with `STEPPE_TEST_ALL_RELEASES=1`. */
 export const replayed = <T>(byRelease: readonly T[]): readonly T[] =>

@@ -1,8 +1,8 @@
 import { createCa } from '@steppe/certificates';
 import { isAlive } from '@steppe/runtime';
-import { deferCleanup, eventually, killProcessesIn } from '@steppe/testing';
+import { deferCleanup, eventually, killProcessesIn, writeFiles } from '@steppe/testing';
 import { randomBytes } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { ApiClient } from '../kit/api-client.js';
 import type { AllocationStub } from './region-operator.js';
@@ -18,6 +18,18 @@ export const NOW_MS = RECORDED_MS + 20 * 60_000;
 export const CENTURY_HOURS = 876_000;
 
 export const NO_CONSUL = 'consul { auto_advertise = false server_auto_join = false client_auto_join = false }';
+
+export const shiftClock = (byMs: number): string => `const { now } = Date; Date.now = () => now() + ${byMs};`;
+
+/** The value of `NODE_OPTIONS` with which programs first run this code. */
+export const preloading = (code: string): string => `--import=data:text/javascript,${encodeURIComponent(code)}`;
+
+/** Writes a directory for `init -keys-from`, with a CA that lasts a century. */
+export async function writeLastingKeys(directory: string): Promise<void> {
+  const ca = await createCa({ name: 'Test CA', nowMs: RECORDED_MS, lifetimeMs: CENTURY_HOURS * 3_600_000 });
+  const secret = randomBytes(32).toString('base64');
+  writeFiles(directory, { 'ca.pem': ca.certificate, 'ca-key.pem': ca.key, 'state-secret': secret });
+}
 
 /** The server runs `steppe init`, and the worker `steppe-worker join`. */
 type Machine = 'server' | 'worker';
@@ -53,14 +65,13 @@ export class SecureRegion {
 
   constructor(release: Release, { directory, checkout, nowMs, network = 0 }: SecureRegionOptions) {
     const host = (n: number): string => storedHost(release, network, n);
-    const shiftClock = `const { now } = Date; Date.now = () => now() + ${nowMs - Date.now()};`;
     // The commands leave agents in the background.
     deferCleanup(() => killProcessesIn(directory));
     this.release = release;
     this.directory = directory;
     this.hosts = { server: host(1), worker: host(2), vault: host(3) };
     this.#checkout = checkout;
-    this.#nodeOptions = `--import=data:text/javascript,${encodeURIComponent(shiftClock)}`;
+    this.#nodeOptions = preloading(shiftClock(nowMs - Date.now()));
   }
 
   path(name: string): string {
@@ -94,10 +105,7 @@ export class SecureRegion {
 
   /** Writes the files of a server whose certificates last a century, and does not start it. */
   async prepareServer(): Promise<void> {
-    const ca = await createCa({ name: 'Test CA', nowMs: RECORDED_MS, lifetimeMs: CENTURY_HOURS * 3_600_000 });
-    const keys = { 'ca.pem': ca.certificate, 'ca-key.pem': ca.key, 'state-secret': randomBytes(32).toString('base64') };
-    mkdirSync(this.path('keys'), { recursive: true });
-    for (const [name, text] of Object.entries(keys)) writeFileSync(this.path(`keys/${name}`), text);
+    await writeLastingKeys(this.path('keys'));
     const lifetime = [`-keys-from=${this.path('keys')}`, `-certificate-ttl=${CENTURY_HOURS}h`];
     await this.init('-single', '-name=server', `-address=${this.hosts.server}`, ...lifetime, '-no-start');
     rmSync(this.path('keys'), { recursive: true });

@@ -55,6 +55,9 @@ export const archiveOf = ({ release, engine }: StoredRegion): string =>
   join(STORED_DATA, `${release}-${engine}.tar.gz`);
 export const secureArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-secure.tar.gz`);
 export const appArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-app.tar.gz`);
+export const machineArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-machine.tar.gz`);
+export const imagesArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-images.tar.gz`);
+export const removedArchiveOf = (release: Release): string => join(STORED_DATA, `${release}-removed.tar.gz`);
 export const snapshotOf = (release: Release): string => join(STORED_DATA, `${release}.snap`);
 
 /** A new temporary directory, which tasks of other users can traverse. */
