@@ -121,7 +121,7 @@ describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) =
       ]);
     });
 
-    test("the host's parameters and its route stay", async () => {
+    test("the host's parameters stay, and the route is that of the API also after one of the host", async () => {
       const seen: unknown[] = [];
       const audit: RequestHandler = (request, response, next) => {
         response.on('finish', () => {
@@ -138,7 +138,7 @@ describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) =
       expect(seen).toEqual([
         [{ id: 'red' }, '/v1/job/:id+', 'steppe'],
         [{ team: 'red', id: 'blue' }, '/v1/job/:id+', 'steppe'],
-        [{ id: 'red' }, '/a/:id/v1/regions', 'guard'],
+        [{ id: 'red' }, '/v1/regions', 'steppe'],
       ]);
     });
 

@@ -2,7 +2,7 @@ import { isObject } from '@steppe/values/internal';
 import type { IncomingMessage } from 'node:http';
 import { NO_PARAMETERS, type PathEntry, type PathMatch } from '../routing/route-table.js';
 import { HANDLER_NAME, named } from './request-handler.js';
-import { traceRoute } from './traced-routes.js';
+import { traceRoutes } from './traced-routes.js';
 
 /** What Express leaves on a request that has reached a route. */
 interface RoutedRequest extends IncomingMessage {
@@ -14,15 +14,15 @@ interface RoutedRequest extends IncomingMessage {
 const ROUTES = new WeakMap<PathEntry, object>();
 
 /**
- * Shows the route of the API to loggers, metrics and tracers, as a router of Express would, but replaces nothing of the host.
+ * Shows the route of the API to loggers, metrics and tracers, as a router of Express would, but replaces no parameter of the host.
  * @param ofHost - the host's parameters, if the agent's own router has replaced them
  */
 export function exposeRoute(request: RoutedRequest, { entry, parameters }: PathMatch, ofHost = request.params): void {
-  traceRoute(request, entry.path);
+  traceRoutes(request);
   request.baseUrl ??= '';
   const isAdded = ofHost === undefined || (parameters !== NO_PARAMETERS && isObject(ofHost));
   // A subclass of requests may have getters of these names.
-  Reflect.set(request, 'route', request.route ?? ROUTES.get(entry) ?? createRoute(entry));
+  Reflect.set(request, 'route', ROUTES.get(entry) ?? createRoute(entry));
   Reflect.set(request, 'params', isAdded ? { ...parameters, ...ofHost } : ofHost);
 }
 

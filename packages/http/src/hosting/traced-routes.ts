@@ -16,8 +16,7 @@ interface Globals {
   readonly [API]?: { readonly context?: { active(): { getValue(key: symbol): RpcMetadata | undefined } } };
 }
 
-/** By request: what reports the pattern of a route. */
-const TRACED = new WeakMap<object, (path: string) => void>();
+const TRACED = new WeakSet<object>();
 
 /**
  * Tells OpenTelemetry of each route that a request reaches from now on. Its instrumentation of Express sees neither the
@@ -27,6 +26,7 @@ const TRACED = new WeakMap<object, (path: string) => void>();
 export function traceRoutes(request: IncomingMessage & { readonly params?: object }): (() => void) | undefined {
   const metadata = (globalThis as Globals)[API]?.context?.active().getValue(RPC_METADATA);
   if (metadata?.type !== 'http' || TRACED.has(request)) return undefined;
+  TRACED.add(request);
   const base = mountPath(request);
   const { route: ofHost = '' } = metadata;
   const isWhole = ofHost.split('/').length === base.split('/').length && !ofHost.includes('*');
@@ -38,20 +38,11 @@ export function traceRoutes(request: IncomingMessage & { readonly params?: objec
   });
   onAssignment(request, 'route', (value) => {
     const { path } = Object(value) as { readonly path?: string | RegExp | readonly string[] };
-    if (path !== undefined && TRACED.get(request) === report) report(path.toString());
-  });
-  const report = (path: string): void => {
+    if (path === undefined || !TRACED.has(request)) return;
     const above = patterns.get(mountPath(request)) ?? '';
-    metadata.route = path === '/' && above !== '' ? above : above + path;
-  };
-  TRACED.set(request, report);
+    metadata.route = path === '/' && above !== '' ? above : above + path.toString();
+  });
   return () => void TRACED.delete(request);
-}
-
-/** Reports a route of the API, also if `req.route` stays that of the host. */
-export function traceRoute(request: IncomingMessage, path: string): void {
-  traceRoutes(request);
-  TRACED.get(request)?.(path);
 }
 
 /** Express does not keep the pattern at which a router is mounted, so this puts the names of parameters in place of their values. */
