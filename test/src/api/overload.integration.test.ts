@@ -1,7 +1,9 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
+import { ErrorTable, HttpRouteContribution } from '@steppe/agent/di';
 import { withSettings, type Layer } from '@steppe/config';
 import { JobAdmission } from '@steppe/extension';
 import { eventually, jobSpec } from '@steppe/testing';
+import { SteppeError } from '@steppe/values';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
 import { request, type IncomingMessage } from 'node:http';
@@ -29,7 +31,7 @@ function keepBusy(): void {
 }
 
 /** Starts a busy server on which the registrations of jobs named `held-…` wait until `hold` is released. */
-async function start(settings: Layer, tokens?: typeof TOKENS): Promise<void> {
+async function start(settings: Layer, tokens?: typeof TOKENS, ...modules: ContainerModule[]): Promise<void> {
   let release = (): void => undefined;
   hold = { released: new Promise((resolve) => (release = resolve)), release };
   admitted = [];
@@ -45,7 +47,7 @@ async function start(settings: Layer, tokens?: typeof TOKENS): Promise<void> {
     });
   });
   const readConfig = async () => withSettings(agent.config, { limits: { httpMaxActiveRequests: 0 } });
-  agent = await startServerAgent({ settings, modules: [holding], readConfig, ...(tokens && { tokens }) });
+  agent = await startServerAgent({ settings, modules: [holding, ...modules], readConfig, ...(tokens && { tokens }) });
   keepBusy();
 }
 
@@ -110,6 +112,19 @@ test('without ACLs, a flood is named by its address', async () => {
   expect((await agent.request('/v1/agent/health')).text).toContain('came from address:127.0.0.1');
   hold.release();
   await Promise.all(replies.values());
+});
+
+test("an extension's own error with the code of a refusal keeps its reply", async () => {
+  const own = new ContainerModule(({ bind }) => {
+    const handle = () => Promise.reject(new SteppeError({ code: 'SERVER_BUSY' }, 'busy'));
+    bind(ErrorTable).toConstantValue({ SERVER_BUSY: { status: 503, text: 'busy' } });
+    bind(HttpRouteContribution).toConstantValue({
+      routes: [{ path: '/v1/own', methods: ['GET'], summary: 'Fail.', acl: undefined, handle }],
+    });
+  });
+  await start({}, undefined, own);
+  const { status, headers } = await agent.request('/v1/own');
+  expect([status, headers.get('Retry-After')]).toEqual([503, null]);
 });
 
 test('a burst waits, and deleting its token ends it', async () => {

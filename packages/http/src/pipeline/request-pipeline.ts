@@ -158,7 +158,8 @@ export class RequestPipeline {
     if (!isSteppeError(error)) return reply;
     const { missing } = error.detail as { readonly missing?: unknown };
     const denial = error.code === 'PERMISSION_DENIED' && typeof missing === 'string' && { [MISSING_HEADER]: missing };
-    const retry = error.code === 'SERVER_BUSY' && { 'Retry-After': '1' };
+    // An extension may have had this code first.
+    const retry = error.code === 'SERVER_BUSY' && status === 429 && { 'Retry-After': '1' };
     return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial, ...retry } };
   }
 
