@@ -85,31 +85,33 @@ export class Namespaces {
       }
       return true;
     };
-    return deleteManyUploads(this.#state, name, requireUnused).then(() =>
+    const remove = (): Promise<Indexed<void>> =>
       this.#state.transact((tx) => {
         if (!tx.delete(NAMESPACES, name)) throw regionError('NAMESPACE_NOT_FOUND');
         requireUnused(tx);
         deleteUploadsOf(tx, name);
-      }),
-    );
+      });
+    // Any wait would let the caller's next write come first.
+    return deleteManyUploads(this.#state, name, requireUnused)?.then(remove) ?? remove();
   }
 }
 
 /**
  * Before a namespace is deleted, deletes its uploads if they are too many to go with it.
  * @param isUnused - runs in each transaction
+ * @returns a promise only if they are
  */
-export async function deleteManyUploads(
+export function deleteManyUploads(
   state: StateStore,
   namespace: string,
   isUnused: (reader: StateReader) => boolean,
-): Promise<void> {
+): Promise<unknown> | undefined {
   const keys = Array.from(state.snapshot().range(UPLOADS, { prefix: `${namespace}/` }), uploadKey);
-  if (keys.length < batchSizeOf(state)) return;
+  if (keys.length < batchSizeOf(state)) return undefined;
   const write = (tx: StateTransaction, batch: readonly string[]): void => {
     if (isUnused(tx)) for (const key of batch) tx.delete(UPLOADS, key);
   };
-  await writeInBatches(
+  return writeInBatches(
     keys,
     async (batch) => (await state.transact((tx) => write(tx, batch))).index,
     batchSizeOf(state),

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
-import { imageOf, imagePieces } from '@steppe/state';
+import { imageOf, imagePieces, NAMESPACES } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
 import { createTempDirectory, eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
@@ -270,6 +270,14 @@ test('repeating an upload writes no second copy, except one to replace a lost fi
   await leader.files.remove(uploadOf('one').digest);
   await Promise.all([store('one'), store('one'), store('one')]);
   expect(writes).toHaveBeenCalledTimes(1);
+});
+
+test('the deletion of a namespace is not overtaken by a later write', async () => {
+  const namespaces = new Namespaces({ region: 'global' }, region.state);
+  const create = (description: string) => namespaces.upsert({ name: 'team', description } as never);
+  await create('old');
+  await Promise.all([namespaces.delete('team'), create('new')]);
+  expect(region.state.snapshot().get(NAMESPACES, 'team')?.description).toBe('new');
 });
 
 test('uploads end with their namespace, also one that is still arriving', async () => {

@@ -21,7 +21,7 @@ export const JOB_REPLICAS: readonly Replica[] = [
     isShared: () => true,
     isUsed: (reader, name) =>
       name === DEFAULT_NAMESPACE || jobThatUses(reader, name) !== undefined || hasCsiVolumes(reader, name),
-    beforeDelete: deleteManyUploads,
+    beforeDelete: async (...given) => void (await deleteManyUploads(...given)),
     onDelete: deleteUploadsOf,
   }),
   new TableReplica({
