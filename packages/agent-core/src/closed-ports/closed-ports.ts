@@ -6,6 +6,7 @@ import type { Clock, Logger, Phase } from '@steppe/runtime';
 import { CoalescingRunner, DutyService, replaceFile } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { LRUCache, reservedName } from '@steppe/values/internal';
+import { existsSync } from 'node:fs';
 import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';
@@ -72,8 +73,16 @@ export class ClosedPorts extends DutyService {
     return this.#region;
   }
 
-  /** Puts the rules of the last run back, or removes them if they are no longer wanted. Must precede every listener. */
-  async restore(): Promise<void> {
+  /**
+   * Puts the rules of the last run back, or removes them if they are no longer wanted. Must precede every listener.
+   * @returns a promise only if there is anything to do, so that other agents begin their start at once
+   */
+  restore(): Promise<void> | undefined {
+    const isUsed = this.#deps.config.closePorts === true || (this.#file !== undefined && existsSync(this.#file));
+    return isUsed ? this.#restore() : undefined;
+  }
+
+  async #restore(): Promise<void> {
     const { config, filterOf, logger } = this.#deps;
     const text = this.#file === undefined ? '' : await readFile(this.#file, 'utf8').catch(() => '');
     const stored = tryDecodeJson(STORED, text);

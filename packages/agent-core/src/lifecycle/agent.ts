@@ -36,7 +36,7 @@ export interface AgentDeps {
   /** Asked before the start only, so that an agent with an expired certificate can still stop its tasks. */
   readonly tls?: { assertUsable(): void };
   /** Applies `close_ports` before anything listens. */
-  readonly closedPorts?: { restore(): Promise<void> };
+  readonly closedPorts?: { restore(): Promise<void> | undefined };
   /** Runs `@preDestroy` and `onDeactivation`. Never rejects, and may be repeated. */
   readonly deactivate?: () => Promise<void>;
   readonly logger: Logger;
@@ -113,7 +113,8 @@ export class Agent {
   async start(): Promise<void> {
     try {
       this.#deps.tls?.assertUsable();
-      if (this.#deps.closedPorts !== undefined) await this.#deps.closedPorts.restore();
+      const restored = this.#deps.closedPorts?.restore();
+      if (restored !== undefined) await restored;
       await this.#deps.lifecycle.start();
     } catch (error) {
       await this.#close();
