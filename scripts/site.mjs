@@ -23,7 +23,7 @@ await build(site).catch((error) => {
   process.exit(1);
 });
 if (values.serve) await serve(site, process.env.STEPPE_SITE_BASE, Number(values.port ?? 4173));
-else console.log(`The site is in ${join(site, '.vitepress/dist')}`);
+else console.log(`The site is in ${join(site, 'dist')}`);
 
 function install() {
   const stampFile = join(site, 'node_modules/.steppe-install');

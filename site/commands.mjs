@@ -10,7 +10,6 @@ export { build } from 'vitepress';
  * @param {number} port
  */
 export async function serve(root, base, port) {
-  const build = { outDir: '.vitepress/dist' };
-  const server = await preview({ root, base, build, appType: 'mpa', preview: { host: '127.0.0.1', port } });
+  const server = await preview({ root, base, appType: 'mpa', preview: { host: '127.0.0.1', port } });
   process.stdout.write(`The manual is at ${server.resolvedUrls.local[0]}\n`);
 }

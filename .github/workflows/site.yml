@@ -36,7 +36,7 @@ jobs:
           BASE_PATH: ${{ steps.pages.outputs.base_path }}
       - uses: actions/upload-pages-artifact@v3
         with:
-          path: site/.vitepress/dist
+          path: site/dist
 
   publish:
     if: github.ref == 'refs/heads/main'

@@ -63,6 +63,7 @@ export default {
   description,
   base,
   srcDir,
+  outDir: 'dist',
   cacheDir: '.cache/vite',
   metaChunk: true,
   head: [['link', { rel: 'icon', href: `${base}icon.svg` }]],
