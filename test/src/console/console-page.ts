@@ -13,6 +13,8 @@ const WATCHED_OBJECT_DELETED = /status of 404 .*[?&]index=\d/;
 interface VisitOptions extends BrowserContextOptions {
   /** Messages in the browser's console that belong to the test, such as those about refused requests. */
   readonly expected?: RegExp;
+  /** Barriers that the code of another project causes. */
+  readonly knownBarriers?: RegExp;
   /** A host that the test visits besides the console, such as an identity provider. */
   readonly otherHost?: string;
 }
@@ -41,7 +43,7 @@ export class ConsoleBrowser {
    * @throws if the page reported errors, sent a request to another host, or cannot be used by everybody
    */
   async visit(address: string, use: (page: Page) => Promise<void>, options: VisitOptions = {}): Promise<void> {
-    const { expected, otherHost, ...rest } = options;
+    const { expected, knownBarriers, otherHost, ...rest } = options;
     const context = await this.#browser.newContext(rest);
     const page = await context.newPage();
     context.setDefaultTimeout(STEP_MS);
@@ -49,7 +51,7 @@ export class ConsoleBrowser {
     try {
       await page.goto(address);
       await use(page);
-      faults.push(...(await barriersIn(page)));
+      faults.push(...(await barriersIn(page)).filter((barrier) => knownBarriers?.test(barrier) !== true));
     } catch (error) {
       const shown = await page.getByRole('main').innerText({ timeout: 1_000 }).catch(String);
       throw new Error([String(error), 'The page reported:', ...faults, 'It showed:', shown].join('\n'), {
