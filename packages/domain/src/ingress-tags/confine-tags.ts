@@ -99,12 +99,7 @@ export function confineTags({ name, tags, isApp }: TaggedService, scope: TagScop
   const servicesOf = (protocol: Protocol): readonly Definition[] =>
     definitions.filter((each) => each.protocol === protocol && each.kind === 'services');
   const services = { http: servicesOf('http'), tcp: servicesOf('tcp') };
-  const guards = new Map(
-    named('http', 'middlewares').map((each) => [
-      each.name,
-      [...each.tags.keys()].some((field) => GUARDING.test(field)),
-    ]),
-  );
+  const guards = findGuards(named('http', 'middlewares'));
   const routers = blocks.flatMap((block) =>
     block.kind === 'routers'
       ? (readRouter(block, scope, { services: services[block.protocol], host: plain, guards, doubt, note }) ?? [])
@@ -124,6 +119,19 @@ export function confineTags({ name, tags, isApp }: TaggedService, scope: TagScop
     appService: closure === undefined ? service : undefined,
     notes,
   };
+}
+
+/** For each middleware, whether it may refuse visitors. A chain may, unless all its members are here and are harmless by themselves. */
+function findGuards(middlewares: readonly Block[]): ReadonlyMap<string, boolean> {
+  const direct = new Map(
+    middlewares.map(({ name, tags }) => [name, [...tags.keys()].some((field) => GUARDING.test(field))]),
+  );
+  const guards = ({ name, tags }: Block): boolean => {
+    const members = tags.size === 1 ? tags.get('chain.middlewares')?.value : undefined;
+    if (members === undefined) return direct.get(name) !== false;
+    return itemsOf(members).some((member) => direct.get(member.replace(/@nomad$/, '')) !== false);
+  };
+  return new Map(middlewares.map((each) => [each.name, guards(each)]));
 }
 
 /** Like Traefik, it ignores the case of keys and the spaces around keys and values, and takes the last of equal keys. */

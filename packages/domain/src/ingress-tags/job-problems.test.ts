@@ -32,6 +32,8 @@ test.each([
   [used('basicauth.users=a:$2y$10$x, b:{SHA}y', 'BasicAuth.Realm = x')],
   [used('headers.customResponseHeaders.X-Frame-Options=DENY', 'headers.stsSeconds=1')],
   [used('redirectregex.regex=^https?://www\\.(.+)', 'redirectregex.replacement=https://${1}')],
+  [used('headers.customrequestheaders.X_A+b=1')],
+  [['http.routers.r.rule=PathRegexp(`^\\Q/a(\\E`) && !Path("/\\101")']],
   [used('forwardauth.address=http://login.a.app.nomad:4680/check')],
   [used('ratelimit.average=${meta.rate}', 'ratelimit.period=${meta.period}')],
   [['http.routers.${NOMAD_JOB_NAME}.rule=Host(`${meta.host}`) && PathPrefix(`${meta.path}`)']],
@@ -90,6 +92,8 @@ test.each([
   [['http.services.s.loadbalancer.healthcheck.interval=1ns'], 'is raised to 1s'],
   [['http.services.s.loadbalancer.healthcheck.port=22'], 'its port is not allocated'],
   [['http.services.s.loadbalancer.server.port=4680'], 'gets no requests'],
+  [['http.services.s.loadbalancer.server.port='], 'it is empty'],
+  [['http.services.s.loadbalancer.serverstransport='], 'it is empty'],
   [['http.routers.r.entrypoints=web,private'], 'websecure'],
   [['tcp.routers.r.rule=HostSNI(`*`)', 'tcp.routers.r.tls=true'], 'names of its hosts'],
   [['tls.stores.default.defaultgeneratedcert.resolver=acme'], 'has no effect'],
@@ -138,6 +142,9 @@ test.each([
   '(?:[])]{100}){100}',
   '(?:\\){100}){100}',
   '(?:abc){10}(?i){100}',
+  '(?:\\Q)\\E{100}){100}',
+  '(?:a{100})\\Q\\E{100}',
+  '\\Q\\\\E(?:a{100}){100}\\Qa\\E',
   '\\pL{99}',
   '(?i)[B-\\x{1E942}]',
 ])('the expression %s is too large', (text) => {
@@ -150,6 +157,7 @@ test.each([
   ['^/a|.', '12345678', 8],
   ['^?', '12345678', 8],
   ['\\.*', '12345678', 8],
+  ['\\Q$', '12345678', 8],
 ])('replacing %s by %s multiplies a length by %d', (regexp, replacement, growth) => {
   expect(replacementGrowth(regexp, replacement)).toBe(growth);
 });
@@ -175,4 +183,20 @@ test('a health check that may not follow its redirect accepts it, unless it neve
 test('a misspelt key that asks for websecure closes nothing', () => {
   expect(problemsOf(['http.routers.r.entrypoint=websecure'])).not.toContain('passes on no request');
   expect(problemsOf(['http.routers.r.entrypoint=internal'])).toContain('passes on no request');
+});
+
+test.each([
+  ['to', false],
+  ['to,login', true],
+  ['to,inner', true],
+  ['to,unknown', true],
+])('a router for plain HTTP with the chain %s closes its rule: %s', (members, closes) => {
+  const problems = problemsOf([
+    ...used(`chain.middlewares=${members}`),
+    'http.routers.r.entrypoints=web',
+    'http.middlewares.to.redirectscheme.scheme=https',
+    'http.middlewares.login.basicauth.users=a:b',
+    'http.middlewares.inner.chain.middlewares=login',
+  ]);
+  expect(problems).toContain(closes ? 'answers 503' : 'has no effect');
 });

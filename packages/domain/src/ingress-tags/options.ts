@@ -58,6 +58,12 @@ const ignored =
   (reason: string): Check =>
   () => ({ reason: `has no effect, because ${reason}`, instead: '' });
 
+/** A template may leave a value empty, which Traefik takes for none. */
+const unlessEmpty =
+  (check: Check): Check =>
+  (value) =>
+    (value === '' ? ignored('it is empty') : check)(value);
+
 /** Traefik panics without a user, and each step of bcrypt's cost doubles the time for a request. */
 const users: Check = (list) =>
   text(list) ??
@@ -178,7 +184,13 @@ const HTTP_MIDDLEWARES = [
 const HTTP_BALANCER = [
   all(text, 'sticky sticky.cookie'),
   below('sticky.cookie', all(text, 'name samesite path domain'), all(flag, 'secure httponly'), all(integer, 'maxage')),
-  below('server', all(port, 'port'), all(scheme, 'scheme'), all(atMost(1_000), 'weight'), all(flag, 'preservepath')),
+  below(
+    'server',
+    all(unlessEmpty(port), 'port'),
+    all(scheme, 'scheme'),
+    all(atMost(1_000), 'weight'),
+    all(flag, 'preservepath'),
+  ),
   all(matching(/^(?:wrr|p2c|hrw|leasttime|)$/, 'wrr, p2c, hrw or leasttime'), 'strategy'),
   below(
     'healthcheck',
@@ -198,14 +210,15 @@ const HTTP_BALANCER = [
   all(flag, 'passhostheader'),
   all(duration, 'responseforwarding.flushinterval'),
   all(
-    (value) =>
+    unlessEmpty((value) =>
       value === 'default@internal' ? undefined : { reason: 'names a transport, and the ingress has only its default' },
+    ),
     'serverstransport',
   ),
 ];
 
 const TCP_BALANCER = [
-  all(port, 'server.port'),
+  all(unlessEmpty(port), 'server.port'),
   all(flag, 'server.tls'),
   all(text, 'proxyprotocol healthcheck'),
   all(integer, 'proxyprotocol.version terminationdelay'),
@@ -225,7 +238,9 @@ const OPTIONS = new Map([
 
 /** @param option - the key of a tag in lower case, without `traefik.` and the name. A header or status at its end is any. */
 export const checkOf = (option: string): Check | undefined =>
-  /[[\]]/.test(option) ? undefined : (OPTIONS.get(option) ?? OPTIONS.get(option.replace(/\.[\w-]{1,256}$/, '.*')));
+  /[[\]]/.test(option)
+    ? undefined
+    : (OPTIONS.get(option) ?? OPTIONS.get(option.replace(/\.[\w!#$%&'*+^`|~-]{1,256}$/, '.*')));
 
 /** Where Traefik's own defaults have no bound, or lead to other addresses. Each applies if its parent has any field. */
 export const SAFE_DEFAULTS: readonly (readonly [parent: string, field: string, value: string])[] = [

@@ -4,7 +4,8 @@ const UNICODE_CLASS_SIZE = 25;
 /** A class is one instruction, but takes time to read. */
 const CLASS_MEMBER_SIZE = 1 / 16;
 const REPETITION = /\{(\d{1,4})(?:,(\d{0,4}))?\}/y;
-/** Go cannot compile the first three, and quoted text would hide parentheses. */
+const QUOTED = /\\Q(?:(?!\\E)[^]){1,2000}\\E/y;
+/** Go cannot compile the first three. A quotation that is empty or has no end would hide what is repeated or anchored. */
 const UNSUPPORTED = /\(\?<?[=!]|\\[1-9Q]/y;
 const NAMED_CLASS = /\[:\^?[a-z]{1,6}:\]/y;
 
@@ -43,6 +44,11 @@ export function measureRegexp(text: string): RegexpShape {
     return at++ < text.length ? Math.ceil(total) : Infinity;
   };
   while (at < text.length && size < Infinity) {
+    const quoted = take(QUOTED);
+    if (quoted !== null) {
+      [size, last] = [size + quoted[0].length, 1];
+      continue;
+    }
     if (take(UNSUPPORTED) !== null) return unbounded;
     const repetition = take(REPETITION);
     const character = text[at] ?? '';

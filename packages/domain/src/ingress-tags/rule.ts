@@ -110,11 +110,16 @@ export function parseRule(text: string, options: RuleOptions): Rule & { readonly
 function unquote(token: string): string {
   if (token.startsWith('`')) return token.slice(1, -1).replaceAll('\r', '');
   try {
-    const value: unknown = JSON.parse(token.replaceAll(/\\./g, (escape) => (escape === '\\x' ? '\\u00' : escape)));
+    const value: unknown = JSON.parse(token.replaceAll(/\\(?:[01][0-7]{2}|.)/g, escapeInJson));
     return typeof value === 'string' ? value : '';
   } catch {
     return '';
   }
+}
+
+function escapeInJson(escape: string): string {
+  if (escape.length === 2) return escape === '\\x' ? '\\u00' : escape;
+  return `\\u${Number.parseInt(escape.slice(1), 8).toString(16).padStart(4, '0')}`;
 }
 
 function fitsV3({ name, values }: Matcher): boolean {
