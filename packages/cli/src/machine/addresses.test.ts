@@ -1,5 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
-import { chooseForFounder, chooseForJoiner, serversOf } from './addresses.js';
+import { BUILD } from '@steppe/agent-core';
+import { settingsOf } from '@steppe/setup/internal';
+import { chooseForFounder, chooseForJoiner, roleOfJoiner, serversOf } from './addresses.js';
 
 /** A machine that reaches the hosts `reaches`, and is reached at the hosts `reachedAt`. A host may have a port. */
 function situation({ cards = ['10.0.0.5'], dialed = ['198.51.100.5'], reaches = [''], reachedAt = [''], flags = {} }) {
@@ -48,6 +50,11 @@ describe('the first server', () => {
     await expect(chooseForFounder(situation({ flags: { address: '10.0.0.77' } }))).rejects.toThrow(
       'has 10.0.0.5, and not',
     );
+  });
+
+  test.each(['2001:DB8:0::05', '[2001:db8::5]'])('takes its own address in the spelling %s', async (address) => {
+    const given = situation({ cards: ['2001:db8::5'], dialed: ['2001:db8::5'], flags: { address } });
+    expect((await chooseForFounder(given)).flags).toEqual({ address });
   });
 
   test('prefers IPv4, and adds IPv6 only for a workstation that needs it', async () => {
@@ -133,6 +140,12 @@ describe('a machine that joins', () => {
       /at 10.0.0.5:4649, 198.51.100.5:4647[^]*NAT.*-address=198.51.100.5 -bind=10.0.0.5/,
     );
     expect((await chooseForJoiner(given, inCloud, 'client')).warning).toContain('ports of its tasks');
+  });
+
+  test('gets no new flags for a further server while it has the programs of another version', () => {
+    const client = settingsOf({}, { name: 'one', address: '10.0.0.5' });
+    const roleWith = (version: string) => roleOfJoiner(true, { server: undefined, client, current: `${version}_0` });
+    expect([roleWith('0.5.0'), roleWith(BUILD.steppeVersion)]).toEqual(['member', 'server']);
   });
 
   test('keeps its addresses if it is a member', async () => {

@@ -1,3 +1,4 @@
+import { BUILD } from '@steppe/agent-core';
 import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { lookUpHost } from '@steppe/runtime/internal';
 import {
@@ -10,9 +11,10 @@ import {
   type Problem,
 } from '@steppe/setup/internal';
 import { isPrivateAddress } from '@steppe/values/internal';
-import { isIPv4 } from 'node:net';
+import { isIPv4, isIPv6, SocketAddress } from 'node:net';
 import type { MachineFacts } from './machine-facts.js';
 import type { Machine } from './machines.js';
+import { steppeVersionOf } from './own-release.js';
 import type { RoleFlags } from './roles.js';
 import type { Trials } from './trials.js';
 
@@ -50,8 +52,12 @@ export interface Choice {
 
 /** A tunnel has no useful address. */
 const isUsable = (address: string): boolean => !/^(?:$|127\.|::1$|fe80:)/.test(address);
-const isOwn = (address: string, { addresses, sshAddress }: Situation): boolean =>
-  address === sshAddress || addresses.some((each) => each.address === address);
+
+function isOwn(text: string, { addresses, sshAddress }: Situation): boolean {
+  // An IPv6 address has many spellings.
+  const address = isIPv6(text) ? new SocketAddress({ address: text, family: 'ipv6' }).address : text;
+  return address === sshAddress || addresses.some((each) => each.address === address);
+}
 
 /** IPv4 comes first. A name that only a jump host resolves says nothing about the outside. */
 export async function findDialed({ shell }: Machine): Promise<readonly string[]> {
@@ -132,6 +138,15 @@ export async function chooseForFounder(situation: Situation): Promise<Choice> {
     : `Allow that port in the firewall. Behind NAT, forward it, and pass the public address as -outer-address.`;
   const host = answersOutside && outerAddress !== '' ? outerAddress : address;
   return { flags, warning: `This workstation cannot reach ${formatEndpoint({ host, port: httpPort })}. ${remedy}` };
+}
+
+/** A machine with agents keeps its programs, and those of another version may not know the flags that the trials choose. */
+export function roleOfJoiner(
+  isServer: boolean,
+  { server, client, current }: Pick<MachineFacts, 'server' | 'client' | 'current'>,
+): 'server' | 'client' | 'member' {
+  if ((server ?? client) === undefined) return isServer ? 'server' : 'client';
+  return isServer && server === undefined && steppeVersionOf(current) === BUILD.steppeVersion ? 'server' : 'member';
 }
 
 /** @param role - `member` if the machine has joined before, and so keeps its addresses. @throws SETUP_REFUSED */

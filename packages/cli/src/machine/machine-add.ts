@@ -16,7 +16,7 @@ import { withClusterBackup, type FetchedBackup } from '../backups/fetch-cluster.
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { chooseForFounder, chooseForJoiner, findDialed, type Choice, type Server } from './addresses.js';
+import { chooseForFounder, chooseForJoiner, findDialed, roleOfJoiner, type Choice, type Server } from './addresses.js';
 import {
   connectTo,
   findNodeVersion,
@@ -192,8 +192,7 @@ async function chooseAddresses(
   const dialed = await findDialed(machine);
   const situation = { flags, sshAddress, dialed, addresses: facts.addresses, trials: trialsOf(shell, client) };
   if (roles.isFirst) return chooseForFounder(situation);
-  const isNewServer = roles.isServer && facts.server === undefined;
-  return chooseForJoiner(situation, servers, isNewServer ? 'server' : hasAgents(machine) ? 'member' : 'client');
+  return chooseForJoiner(situation, servers, roleOfJoiner(roles.isServer, facts));
 }
 
 /** `undefined` for a machine with agents, which only an upgrade may restart with other programs. */

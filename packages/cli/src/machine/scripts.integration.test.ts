@@ -128,6 +128,11 @@ skipUnless(
     });
   });
 
+  test('go on if the machine has its own unit for etcd', () => {
+    programs({ 'stubs/systemctl': 'echo "File /etc/systemd/system/etcd.service already exists"; exit 1' });
+    expect(run(['mask_etcd'])).toEqual({ status: 0, output: expect.stringContaining('Going on') });
+  });
+
   test('go on without a package that is only wanted', () => {
     programs({ 'stubs/dpkg': '', 'stubs/apt-get': 'exit 100' });
     expect(run(['try_package', 0, 'restic'])).toEqual({ status: 0, output: expect.stringContaining('Going on') });

@@ -59,7 +59,8 @@ try_package() {
   echo "Warning: $2 could not be installed; see $PROGRAMS/apt.log. Going on without it."
 }
 
-mask_etcd() { systemctl mask etcd.service >/dev/null 2>&1; }
+# It fails if the machine has a unit of its own with that name.
+mask_etcd() { systemctl mask etcd.service >/dev/null 2>&1 || echo 'Warning: etcd.service could not be masked. Going on.'; }
 
 # The task supervisor and tasks outlive an agent, and keep its version. A rename first, so that no half of one remains.
 prune() {
