@@ -11,6 +11,8 @@ import { keyOf } from './volume-names.js';
 
 /** Volumes need the sandbox, in which this is the allocation's directory. */
 const COPIES = posix.join('/alloc', COPIES_DIRECTORY);
+/** The `PATH` of an app may lack `env`. */
+const AS_BACKUP = ['/bin/sh', '-c', `export STEPPE_BACKUP_DIR=${COPIES}; exec "$@"`, 'sh'];
 /** Tells a failure of the command from a lost connection. */
 const FAILED = 'steppe-backup-failed';
 
@@ -55,7 +57,7 @@ async function withPrepared(
   const memory = Math.max(MEMORY_MB, backup === undefined ? 0 : runtime.memory);
   await withOneOff(session, app, memory, async (oneOff) => {
     const run = (commandOf: OneOff['commandOf'], words: readonly string[]): Chunks => {
-      const helperCommandOf: OneOff['commandOf'] = (args) => ['env', `STEPPE_BACKUP_DIR=${COPIES}`, ...commandOf(args)];
+      const helperCommandOf: OneOff['commandOf'] = (args) => [...AS_BACKUP, ...commandOf(args)];
       return runHelper(session, { ...oneOff, helperCommandOf }, words, []);
     };
     if (backup !== undefined) {

@@ -168,3 +168,11 @@ test('an archive replaces no file, and no volume that is in use or that it was n
   writeFiles(shop.directory, { 'other.tar.gz': gzipSync(Buffer.alloc(1_024)) });
   await expectAllRefuse(shop, 'add -foreign', ['app volume restore -replace data other.tar.gz']);
 });
+
+test('saving looks up no program in the PATH of the app', async () => {
+  const shop = await Shop.deployed(WITH_VOLUME);
+  shop.node.batch = 'running';
+  await shop.run('app volume save data new.tar.gz');
+  expect(shop.lastCommand).toContain('save');
+  expect(shop.lastCommand[0]).toBe('/bin/sh');
+});

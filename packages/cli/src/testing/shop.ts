@@ -69,6 +69,8 @@ function startServer(): Promise<MemoryServer> {
 
 /** A project named `shop`, and an empty region with one node. A new one takes the region from the last. */
 export class Shop {
+  /** The words of the last command that has run in a task. */
+  lastCommand: readonly string[] = [];
   readonly directory = createTempDirectory();
   readonly environment: Record<string, string | undefined>;
   /** By method and path, such as `GET /v1/jobs`, or `*` for all others. */
@@ -97,11 +99,12 @@ export class Shop {
     shop.address = front.url;
     // A command that runs in a task prints the URL that has started it, and exits with 3.
     const verifyClient = (): boolean => shop.node.allowsExec;
-    new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) =>
+    new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) => {
+      shop.lastCommand = JSON.parse(new URL(url, front.url).searchParams.get('command') ?? '[]');
       socket.send(
         JSON.stringify({ stdout: { data: btoa(decodeURIComponent(url)) }, exited: true, result: { exit_code: 3 } }),
-      ),
-    );
+      );
+    });
     return shop.write({ 'server.js': '' }).configure(settings, manifest);
   }
 
