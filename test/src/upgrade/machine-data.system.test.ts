@@ -191,7 +191,7 @@ for (const release of replayed(MACHINE_RELEASES)) {
     );
 
     test('that deployment has not compiled the module again', async () => {
-      expect((await machine.readPage('shop')) === seen.page).toBe(await hasSameLibrary());
+      expect((await machine.readPage('www')) === seen.page).toBe(await hasSameLibrary());
     });
 
     // A job counts only if the workstation has noted that it has started it, which 0.5.0 has not.

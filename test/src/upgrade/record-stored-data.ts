@@ -37,7 +37,7 @@ import {
 import { populate } from './workload.js';
 
 const INSIDE = '--in-namespaces';
-const ARCHIVES = ['machine', 'images', 'removed', 'app', 'secure', 'lmdb', 'external-etcd', 'own-etcd'];
+const ARCHIVES = ['app', 'secure', 'lmdb', 'external-etcd', 'own-etcd', 'machine', 'removed', 'images'];
 
 const run = (program: string, ...args: readonly string[]): void =>
   void execFileSync(program, args, { stdio: 'inherit' });
@@ -124,16 +124,17 @@ if (process.argv[3] === INSIDE) {
   writeFileSync('/run/boot_id', `${randomUUID()}\n`);
   run('mount', '--bind', '/run/boot_id', '/proc/sys/kernel/random/boot_id');
   process.chdir(NEUTRAL);
-  if (isWanted('machine') && MACHINE_RELEASES.includes(chosen))
-    await recordWith(chosen, machineArchiveOf(chosen), populateMachine);
-  if (isWanted('images') && MACHINE_RELEASES.includes(chosen))
-    await recordWith(chosen, imagesArchiveOf(chosen), populateImages);
-  if (isWanted('removed') && REMOVING_RELEASES.includes(chosen))
-    await recordWith(chosen, removedArchiveOf(chosen), populateRemoved);
   if (isWanted('app') && APP_RELEASES.includes(chosen)) await recordApp(chosen);
   if (isWanted('secure') && SECURE_RELEASES.includes(chosen)) await recordSecure(chosen);
   for (const stored of STORED_REGIONS.filter(({ release, engine }) => release === chosen && isWanted(engine)))
     await record(stored);
+  if (isWanted('machine') && MACHINE_RELEASES.includes(chosen))
+    await recordWith(chosen, machineArchiveOf(chosen), populateMachine);
+  if (isWanted('removed') && REMOVING_RELEASES.includes(chosen))
+    await recordWith(chosen, removedArchiveOf(chosen), populateRemoved);
+  // Podman comes last, because it leaves a bridge and firewall rules.
+  if (isWanted('images') && MACHINE_RELEASES.includes(chosen))
+    await recordWith(chosen, imagesArchiveOf(chosen), populateImages);
   process.exit(0);
 } else {
   const namespaces = ['--net', '--mount', '--uts', '--pid', '--fork', '--kill-child', '--mount-proc'];
