@@ -22,8 +22,6 @@ export class GroupTally {
   /** Of those, the ones whose client status is `running`, and the ones of an earlier version. */
   running = 0;
   outdated = 0;
-  /** Batch allocations that have succeeded. */
-  complete = 0;
   /** The newest allocation that has failed or was lost, also if it has been replaced. */
   lastFailed: Allocation | undefined;
   /** By the ID of a failed deployment: its newest allocation that shows why. */
@@ -43,6 +41,7 @@ export class GroupTally {
   /** The allocations of the current version of a system job, each of which is in a slot: a node and a name. */
   readonly #inSlots: Allocation[] = [];
   readonly #failed: Allocation[] = [];
+  readonly #finishedSlots = new Set<string>();
   #openFailures: readonly Allocation[] | undefined;
 
   /** @param deployments - the newest first */
@@ -57,6 +56,11 @@ export class GroupTally {
 
   get live(): number {
     return Object.values(this.counts).reduce((sum, count) => sum + count);
+  }
+
+  /** Batch work that has succeeded. It counts once if both a reconnected allocation and its replacement have done it. */
+  get complete(): number {
+    return this.#finishedSlots.size;
   }
 
   /** Failed, interrupted or timed-out allocations of the current version that nothing has replaced. */
@@ -101,7 +105,8 @@ export class GroupTally {
   }
 
   #addEnded(allocation: Allocation): void {
-    if (!hasTimedOut(allocation)) this.complete += 1;
+    const slot = isOnEveryNode(this.#job) ? slotOf(allocation) : allocation.name;
+    if (!hasTimedOut(allocation)) this.#finishedSlots.add(slot);
     else if (allocation.nextAllocation === '') this.#failed.push(allocation);
   }
 
