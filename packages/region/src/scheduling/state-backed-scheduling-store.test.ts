@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { TimeSlicer } from '@steppe/runtime';
-import { JOBS, MemoryEngine, NODES } from '@steppe/state';
+import { ALLOCATIONS, EVALUATIONS, JOBS, MemoryEngine, NODES } from '@steppe/state';
 import { RegionFixture } from '../testing/region-fixture.js';
 
 let engine: MemoryEngine;
@@ -34,6 +34,21 @@ test('deletes nodes that are down, but none that has returned since it was chose
       .rows(NODES)
       .map(({ id }) => id),
   ).toEqual(['back']);
+});
+
+test('keeps an allocation whose disk a successor needs since it was chosen, and with it its evaluation', async () => {
+  await region.addNode('n');
+  await region.run({}, { Count: 1, EphemeralDisk: { Sticky: true } });
+  await region.settle();
+  const [old] = region.live();
+  if (old === undefined) throw new Error('nothing was placed');
+  await region.state.transact((tx) => {
+    tx.put(ALLOCATIONS, { ...old, desiredStatus: 'stop', clientStatus: 'complete', nextAllocation: 'next' });
+    tx.put(ALLOCATIONS, { ...old, id: 'next', evalId: 'later', previousAllocation: old.id, createIndex: 0 });
+  });
+  await region.store.deleteEvaluations([old.evalId], [old.id]);
+  expect(region.allocations().map(({ id }) => id)).toContain(old.id);
+  expect(region.state.snapshot().get(EVALUATIONS, old.evalId)).toBeDefined();
 });
 
 test('refuses a plan that was made while its job was unreadable, also after the repair', async () => {

@@ -1,7 +1,9 @@
 import {
   isActiveDeployment,
+  isTerminalAllocation,
   type Allocation,
   type AllocationStop,
+  type Deployment,
   type Evaluation,
   type JobKey,
   type Node,
@@ -37,12 +39,13 @@ import {
 import { isSteppeError } from '@steppe/values';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';
+import { diskDemandOf } from '../nodes/disk-needs.js';
 import { requireReadableInputs } from '../unreadable/readable-job.js';
 import { claimVolumes, deleteClaimsOfVolumes, deleteVolume, nameClaims } from '../volumes/volume-claims.js';
 import { collectJobs } from './collect-jobs.js';
 import { batchSizeOf, writeEach, writeInBatches } from './write-in-batches.js';
 import { jobEvalIndex } from './job-activity.js';
-import { deletePurgedVersions, jobOfAllocation, readJob } from './job-rows.js';
+import { allocationsOfJob, deletePurgedVersions, jobOfAllocation, readJob } from './job-rows.js';
 import { deleteAllocations } from './allocation-deletes.js';
 import { asDesired, putDesiredAllocations, putEvaluations, writeEvaluations } from './region-writes.js';
 import { SchedulingStateView } from './scheduling-state-view.js';
@@ -203,9 +206,10 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
 
   async deleteEvaluations(evaluationIds: readonly string[], allocationIds: readonly string[]): Promise<void> {
     const rows = [
-      ...evaluationIds.map((key) => ({ table: EVALUATIONS, key })),
       ...allocationIds.map((key) => ({ table: ALLOCATIONS, key })),
+      ...evaluationIds.map((key) => ({ table: EVALUATIONS, key })),
     ];
+    const nowMs = this.#clock.now();
     await writeInBatches(
       rows,
       async (part, options) => {
@@ -218,10 +222,12 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
               const job = { namespace: allocation.namespace, id: allocation.jobId };
               // These go with their job. An evaluation in between would repeat their work.
               if (holdsSlot(allocation, readJob(tx, job))) continue;
+              // A successor that needs the disk may have been placed since the collector read the state.
+              if (hasSuccessor(allocation) && diskDemandOf(tx, allocation, nowMs) !== undefined) continue;
               if (!jobs.has(jobKey(job))) nameClaims(tx, job, keys);
               jobs.set(jobKey(job), job);
               deleteAllocations(tx, [allocation]);
-            } else tx.delete(table, key);
+            } else if (table === ALLOCATIONS || !hasKeptPredecessor(tx, key)) tx.delete(table, key);
           }
           for (const job of jobs.values()) deletePurgedVersions(tx, job);
         }, options);
@@ -272,16 +278,34 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       ids,
       async (part) => {
         const { index } = await this.#state.transact((tx) => {
-          for (const id of part) {
-            const deployment = tx.get(DEPLOYMENTS, id);
-            if (deployment !== undefined && !isActiveDeployment(deployment)) tx.delete(DEPLOYMENTS, id);
-          }
+          const ended = part.flatMap((id) => tx.get(DEPLOYMENTS, id) ?? []).filter((each) => !isActiveDeployment(each));
+          // A replacement of an old version may have joined one since the collector read the state.
+          const used = deploymentsInUse(tx, ended);
+          for (const { id } of ended) if (!used.has(id)) tx.delete(DEPLOYMENTS, id);
         });
         return index;
       },
       batchSizeOf(this.#state),
     );
   }
+}
+
+const hasSuccessor = ({ nextAllocation }: Allocation): boolean => nextAllocation !== '';
+
+/** Whether an allocation of an evaluation was kept for its successor. A later collection finds it by that evaluation. */
+const hasKeptPredecessor = (reader: StateReader, evaluationId: string): boolean =>
+  [...reader.find(ALLOCATIONS, 'evaluation', evaluationId)].some(
+    (each) => hasSuccessor(each) && !holdsSlot(each, readJob(reader, { namespace: each.namespace, id: each.jobId })),
+  );
+
+/** The ids of the deployments that have live allocations, in the jobs of the given ones. */
+function deploymentsInUse(reader: StateReader, deployments: readonly Deployment[]): ReadonlySet<string> {
+  const jobs = deployments.map(({ namespace, jobId }) => ({ namespace, id: jobId }));
+  const used = new Set<string>();
+  for (const job of new Map(jobs.map((each) => [jobKey(each), each])).values()) {
+    for (const each of allocationsOfJob(reader, job)) if (!isTerminalAllocation(each)) used.add(each.deploymentId);
+  }
+  return used;
 }
 
 const isSmallPlan = ({ nodeAllocation, nodeUpdate, nodePreemptions = {} }: Plan): boolean =>
