@@ -1,10 +1,11 @@
 import { runProgramSync } from '@steppe/runtime/internal';
-import { isatty } from 'node:tty';
+import { isatty, ReadStream } from 'node:tty';
 import type { CliIo, UserTerminal } from '../shared/cli-io.js';
 
 const INTERRUPTS = ['SIGINT', 'SIGTERM'] as const;
 /** Restores the settings of the terminal after raw mode. */
 let restoreTerminal: (() => void) | undefined;
+let currentInput: NodeJS.ReadStream | undefined;
 
 /** Runs a command with the streams, signals and environment of this process. @returns the exit code */
 export async function withProcessIo(
@@ -36,8 +37,8 @@ export async function withProcessIo(
       };
     },
     onIdle: (callback) => void process.once('beforeExit', callback),
-    input: () => process.stdin,
-    ...(isatty(0) && process.stdout.isTTY ? { terminal: createTerminal(process) } : {}),
+    input: openInput,
+    ...(isatty(0) && process.stdout.isTTY ? { terminal: createTerminal(process.stdout) } : {}),
     openPage: async (url) => (await import('./open-page.js')).openPage(url),
     environment: process.env,
     runAgentCommand: (args) => {
@@ -49,6 +50,13 @@ export async function withProcessIo(
   // Exiting would discard output that pipes have not accepted yet.
   await flushOutput();
   return exitCode;
+}
+
+/** A reader that stops destroys the stream, but a terminal can still answer a later question. */
+function openInput(): NodeJS.ReadStream {
+  currentInput ??= process.stdin;
+  if (currentInput.destroyed && isatty(0)) currentInput = new ReadStream(0);
+  return currentInput;
 }
 
 /**
@@ -68,14 +76,14 @@ function enableRawMode(stdin: NodeJS.ReadStream): void {
   }
 }
 
-function createTerminal({ stdin, stdout }: Pick<NodeJS.Process, 'stdin' | 'stdout'>): UserTerminal {
+function createTerminal(stdout: NodeJS.WriteStream): UserTerminal {
   return {
     size: () => ({ height: stdout.rows, width: stdout.columns }),
     onResize: (callback) => {
       stdout.on('resize', callback);
       return () => void stdout.off('resize', callback);
     },
-    setRaw: (isRaw) => (isRaw ? enableRawMode(stdin) : restoreTerminal?.()),
+    setRaw: (isRaw) => (isRaw ? enableRawMode(openInput()) : restoreTerminal?.()),
   };
 }
 
