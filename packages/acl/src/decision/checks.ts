@@ -103,6 +103,8 @@ export function allows(acl: Acl, ask: AclCheck): boolean {
     case 'ClientOp':
       return acl.allowClientOperation(ask.pool);
     default:
+      // An extension in JavaScript can name any check.
+      if (!isPlainName(ask.check)) throw checkInvalid(`unknown check ${JSON.stringify(ask.check)}`);
       return PLAIN_CHECKS[ask.check](acl);
   }
 }
