@@ -378,6 +378,7 @@ test('what nodes and jobs say is escaped, bounded and quoted', async () => {
   const { out } = await agent.run('doctor', OPTIONS);
   expect(out).toContain('\\u001b[2J\\nOK: all is well');
   expect(out).toContain("steppe job status -namespace=shop '$(reboot)'");
+  expect(out).toContain('`steppe app revert`');
   expect(out).toContain('For node name-n2 (n2): the response has no valid time');
   expect(out.length).toBeLessThan(3_000);
 });

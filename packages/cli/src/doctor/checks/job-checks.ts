@@ -45,7 +45,7 @@ export const JOB_CHECKS: readonly Check[] = [
   ofStatus(
     'failing',
     'critical',
-    `${STATUS} shows the failures. Correct the job and run it again, or revert or stop it. ${RETRY}`,
+    `${STATUS} shows the failures. Correct the job and run it again, or revert or stop it. For an app, run \`steppe deploy\` or \`steppe app revert\` in its project. ${RETRY}`,
   ),
   ofStatus(
     'blocked',
