@@ -56,7 +56,7 @@ function serverSteps(server: Server, removal: Removal): readonly Step[] {
       text: 'make the other servers refuse its server, in case it returns',
       run: () => despiteElection(() => unlessMissing(client.put('/v1/steppe/machines', {}, mark))),
     },
-    !isUp(server) && { text: 'remove its member from etcd', run: () => removePeer(server.id, client) },
+    !isUp(server) && { text: 'remove its member from etcd, if it has one', run: () => removePeer(server.id, client) },
     // Servers of 0.5.0 would go on counting one that is pruned.
     server.member !== '' && {
       text: 'mark its server as left in gossip',
