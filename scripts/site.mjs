@@ -7,9 +7,7 @@ import { parseArgs } from 'node:util';
 import { importSource } from './import-source.mjs';
 
 const site = fileURLToPath(new URL('../site', import.meta.url));
-const { values } = parseArgs({
-  options: { serve: { type: 'boolean' }, base: { type: 'string', default: '/' }, port: { type: 'string' } },
-});
+const values = readOptions();
 process.env.STEPPE_SITE_BASE = `/${values.base}/`.replaceAll(/\/+/g, '/');
 
 install();
@@ -24,6 +22,18 @@ await build(site).catch((error) => {
 });
 if (values.serve) await serve(site, process.env.STEPPE_SITE_BASE, Number(values.port ?? 4173));
 else console.log(`The site is in ${join(site, 'dist')}`);
+
+function readOptions() {
+  try {
+    const options = { serve: { type: 'boolean' }, base: { type: 'string', default: '/' }, port: { type: 'string' } };
+    const { values: given } = parseArgs({ options });
+    if (!/^\d+$/.test(given.port ?? '0') || Number(given.port) > 65_535) throw new Error(`${given.port} is not a port`);
+    return given;
+  } catch (error) {
+    console.error(`${error.message}\nUsage: npm run docs -- [--port=4173] [--base=/PATH/]`);
+    return process.exit(1);
+  }
+}
 
 function install() {
   const stampFile = join(site, 'node_modules/.steppe-install');

@@ -168,6 +168,11 @@ describeWith(CHROMIUM, 'Chromium is not installed')('the site of a fresh clone',
     expect((await fetch(new URL('docs/absent.html', deployed))).status).toBe(404);
   });
 
+  test('answers an unknown address with a page', async () => {
+    const reply = await fetch(`${url}docs/absent.html`);
+    expect([reply.status, await reply.text()]).toEqual([404, expect.stringContaining('<title>404')]);
+  });
+
   test('is not built with a broken link or anchor', async () => {
     appendFileSync(join(clone, 'docs/design.md'), '\n[A page](absent.md) and [a heading](README.md#absent).\n');
     const build = npm('docs:build');
