@@ -44,7 +44,7 @@ test('keeps an allocation whose disk a successor needs since it was chosen, and 
   if (old === undefined) throw new Error('nothing was placed');
   await region.state.transact((tx) => {
     tx.put(ALLOCATIONS, { ...old, desiredStatus: 'stop', clientStatus: 'complete', nextAllocation: 'next' });
-    tx.put(ALLOCATIONS, { ...old, id: 'next', evalId: 'later', previousAllocation: old.id, createIndex: 0 });
+    tx.put(ALLOCATIONS, { ...old, id: 'next', evalId: 'later', previousAllocation: old.id });
   });
   await region.store.deleteEvaluations([old.evalId], [old.id]);
   expect(region.allocations().map(({ id }) => id)).toContain(old.id);
