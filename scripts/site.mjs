@@ -25,8 +25,9 @@ else console.log(`The site is in ${join(site, 'dist')}`);
 
 function readOptions() {
   try {
-    const options = { serve: { type: 'boolean' }, base: { type: 'string', default: '/' }, port: { type: 'string' } };
-    const { values: given } = parseArgs({ options });
+    const { values: given } = parseArgs({
+      options: { serve: { type: 'boolean' }, base: { type: 'string', default: '/' }, port: { type: 'string' } },
+    });
     if (!/^\d+$/.test(given.port ?? '0') || Number(given.port) > 65_535) throw new Error(`${given.port} is not a port`);
     return given;
   } catch (error) {
