@@ -28,7 +28,7 @@ const SEARCHES = [
   ['https custom domain', 'jobs/production'],
   ['restore backup', 'operating/backups'],
   ['view logs', 'jobs/output'],
-  ['rollback', 'jobs/deploy|jobs/updates'],
+  ['rollback', 'jobs/production'],
   ['add a server', 'operating/servers|operating/machines'],
   ['cron job', 'jobs/periodic-and-dispatch|jobs/production'],
   ['slack alert', 'operating/notifications'],
