@@ -15,6 +15,8 @@ export class DiskCounter {
   readonly jobId = 'counter';
   readonly #script: string;
   readonly #log: string;
+  /** Allocations on another node than their predecessor, which a restore has taken back. */
+  readonly #undone = new Set<string>();
   #version = 0;
 
   constructor(directory: string) {
@@ -43,11 +45,18 @@ export class DiskCounter {
     return this.entries().filter(({ allocId }, i, all) => i > 0 && allocId !== all[i - 1]?.allocId).length;
   }
 
+  /** The predecessor of this allocation may go on from its own copy, because a disk does not migrate backwards. */
+  undoMigration(allocId: string): void {
+    this.#undone.add(allocId);
+  }
+
   /** The places where the counter did not grow. Two copies of the task at a time also cause that. */
   regressions(): readonly string[] {
     return this.entries().flatMap(({ count, allocId }, i, all) => {
       const before = all[i - 1];
       if (before === undefined || count > before.count) return [];
+      const own = all.findLast((entry, at) => at < i && entry.allocId === allocId);
+      if (this.#undone.has(before.allocId) && own !== undefined && count > own.count) return [];
       return [`the counter went from ${before.count} in ${before.allocId} to ${count} in ${allocId}`];
     });
   }

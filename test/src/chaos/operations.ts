@@ -140,8 +140,12 @@ export class Operations {
     const [writes, firstJob] = [writer.checkpoint(), short.checkpoint()];
     const snapshot = await this.#api.saveSnapshot();
     const lastJob = short.submitted;
+    const [before] = await this.#api.live(this.counter.jobId);
     await this.#update(1);
     await this.settled();
+    // The disk stays on its node, unless that is still away after the last fault.
+    const [after] = await this.#api.live(this.counter.jobId);
+    if (after !== undefined && after.NodeID !== before?.NodeID) this.counter.undoMigration(after.ID);
     await writer.rewind(writes, async () => {
       if (isRebuilt) await this.#rebuild(watch);
       await this.#api.restoreSnapshot(snapshot);
