@@ -39,6 +39,8 @@ const CONNECTIONS = 64;
 /** Servers let patient callers wait, and only refuse a flood whose callers give up. So every fourth one does. */
 const HASTY_EVERY = 4;
 const HASTY_MS = 1_000;
+/** The others wait while data arrives. Late in a run, dozens of them receive 100,000 evaluations at once. */
+const SILENCE_MS = 30_000;
 const LISTS = ['jobs?meta=true', 'allocations?resources=true', 'evaluations?reverse=true'];
 
 /**
@@ -48,17 +50,22 @@ const LISTS = ['jobs?meta=true', 'allocations?resources=true', 'evaluations?reve
 const FLOODER = `
   import { existsSync, readFileSync, writeFileSync } from 'node:fs';
   import { text as readText } from 'node:stream/consumers';
+  import { finished } from 'node:stream/promises';
   import { setTimeout as pause } from 'node:timers/promises';
   const file = (name) => new URL(name, import.meta.url);
   const { callers, namespace = 'default', token = '', ca } = JSON.parse(readFileSync(file('settings.json')));
   const { Agent, request } = await import(ca === undefined ? 'node:http' : 'node:https');
   const [counts, harms, parent] = [{ served: 0, refused: 0, abandoned: 0 }, new Set(), process.ppid];
-  const send = ({ url, agent }, method, path, body, patienceMs = 30_000) => new Promise((resolve, reject) => {
-    const options = { method, agent, headers: { 'X-Nomad-Token': token }, signal: AbortSignal.timeout(patienceMs) };
-    options.signal.onabort = () => resolve({ status: 'no answer', text: 'within ' + patienceMs + ' ms' });
-    request(url + '/v1/' + path + '&namespace=' + namespace, options, (reply) =>
-      readText(reply).then((text) => resolve({ status: reply.statusCode, text, wait: reply.headers['retry-after'] }), reject),
-    ).on('error', reject).end(JSON.stringify(body));
+  const send = ({ url, agent, list }, method, path, body, patienceMs) => new Promise((resolve, reject) => {
+    const signal = patienceMs && AbortSignal.timeout(patienceMs);
+    const giveUp = () => resolve({ status: 'no answer', text: 'nothing arrived for ${SILENCE_MS} ms' });
+    if (signal) signal.onabort = giveUp;
+    const options = { method, agent, headers: { 'X-Nomad-Token': token }, signal, timeout: ${SILENCE_MS} };
+    const read = (reply) => (list && reply.statusCode === 200 ? finished(reply.resume()) : readText(reply));
+    const sent = request(url + '/v1/' + path + '&namespace=' + namespace, options, (reply) =>
+      read(reply).then((text) => resolve({ status: reply.statusCode, text, wait: reply.headers['retry-after'] }), reject),
+    );
+    sent.on('timeout', () => { giveUp(); sent.destroy(); }).on('error', reject).end(JSON.stringify(body));
   }).catch((error) => ({ status: 'an error', text: String(error) }));
   async function insist(caller, method, path) {
     for (let left = 60; ; left -= 1) {
