@@ -180,12 +180,14 @@ class ChaosRun {
     this.#faults += all.length;
     // Most faults are short; some last long enough for nodes and leases to expire.
     const lastsMs = 500 + random.next() ** 3 * 20_000;
+    const stall = all.find(({ isLast }) => isLast);
     for (let leftMs = lastsMs; leftMs > 0; leftMs -= SCAN_MS) {
       await pause(Math.min(leftMs, SCAN_MS));
-      for (const each of duplicates(runningTasks(region.directory).filter((task) => !isShort(task))))
-        this.#twice.add(each);
+      // Reading the arguments of a process that writes to a mapped file on a stalled disk can block until the stall ends.
+      if (stall === undefined) this.#findDuplicates();
     }
-    for (const each of all.filter(({ isLast }) => isLast)) await each.heal();
+    await stall?.heal();
+    this.#findDuplicates();
     await Promise.all(all.filter(({ isLast }) => !isLast).map((each) => each.heal()));
     const healedAt = performance.now();
     let missing = '';
@@ -203,6 +205,11 @@ class ChaosRun {
     this.#tell(
       `${name} for ${seconds(lastsMs)}${next}, whole after ${seconds(wholeMs)}${wholeMs > LONG_MS ? missing : ''}`,
     );
+  }
+
+  #findDuplicates(): void {
+    const services = runningTasks(this.#region.directory).filter((task) => !isShort(task));
+    for (const each of duplicates(services)) this.#twice.add(each);
   }
 
   async #operate(operation: Operation, { withCrash }: { readonly withCrash: boolean }): Promise<void> {
