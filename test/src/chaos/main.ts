@@ -50,6 +50,7 @@ console.log(`
 faults               ${report.faults}${report.filledDisks ? '' : ' (no full or stalled disks: they take a root who may mount)'}
 operations           ${drain} drains, ${update} updates, ${restore + rebuild} restores (${rebuild} into empty servers)
 floods               ${report.floods.length}, with ${sumOfFloods('served')} requests served, ${sumOfFloods('refused')} refused and ${sumOfFloods('abandoned')} abandoned
+longest wait in them ${seconds(Math.max(0, ...report.floods.map(({ longestWaitMs }) => longestWaitMs)))}
 counter went back    ${counterRegressions.length} times in ${report.diskHandovers} handovers of its disk
 outages in drains    ${outages.length} in ${report.probes} probes
 acknowledged writes  ${report.acknowledgedWrites}
