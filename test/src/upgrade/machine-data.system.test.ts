@@ -6,7 +6,7 @@ import { hastenWatcher } from '../notifications/hasten-watcher.js';
 import { version } from '../workspace/version.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { manifestOf, mirrorOfStandIn, OWN_NODE, SHOP, type Seen } from './machine-workload.js';
-import { isAfter, MACHINE_RELEASES, replayed } from './releases.js';
+import { isSince, MACHINE_RELEASES, replayed } from './releases.js';
 import { NOW_MS } from './secure-region.js';
 import { MACHINE, NEIGHBOUR, PROGRAMS, StoredMachine, whyNoStoredMachine } from './stored-machine.js';
 import { extract, machineArchiveOf } from './stored-regions.js';
@@ -20,7 +20,7 @@ const STORY_STEP_MS = 300_000;
 for (const release of replayed(MACHINE_RELEASES)) {
   withHosts(`the machine that ${release} has added`, () => {
     const machine = new StoredMachine();
-    const isOf060 = isAfter(release, '9ace4ac8');
+    const isOf060 = isSince(release, '0cb9f4b0');
     let seen: Seen;
     let s3: S3Server | undefined;
 

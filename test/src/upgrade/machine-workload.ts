@@ -6,7 +6,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { ADDRESSES } from '../docs/page-reader.js';
 import { ACME_FLAGS } from '../ingress/ingress-cluster.js';
-import { isAfter, type Release } from './releases.js';
+import { isSince, type Release } from './releases.js';
 import { CENTURY_HOURS, RECORDED_MS, writeLastingKeys } from './secure-region.js';
 import { MACHINE, NEIGHBOUR, StoredMachine } from './stored-machine.js';
 import {
@@ -58,7 +58,7 @@ const projectOf = (name: string, settings: object): Readonly<Record<string, stri
 
 /** Sets up the hosts, stores all of this, and copies their files into a directory. */
 export async function populateMachine(release: Release, checkout: string, directory: string): Promise<void> {
-  const isOf060 = isAfter(release, '9ace4ac8');
+  const isOf060 = isSince(release, '0cb9f4b0');
   const machine = new StoredMachine();
   await machine.create(checkout, RECORDED_MS);
   const { shared } = machine.hosts;

@@ -10,14 +10,12 @@ import { root } from '../workspace/workspace-dirs.js';
  * Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code, and `9ace4ac8` for
  * `0067fc2d`, which adds only fixes.
  */
-export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba', '9ace4ac8'] as const;
+export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba', '9ace4ac8', '0cb9f4b0'] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = '9ace4ac8';
+export const LAST_RELEASE: Release = '0cb9f4b0';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
-
-export const isAfter = (release: Release, earlier: Release): boolean => !isSince(earlier, release);
 
 /** Releases that have `init` and `join`. */
 export const SECURE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '8ca84cc7'));
@@ -29,7 +27,7 @@ export const APP_RELEASES: readonly Release[] = RELEASES.filter((release) => isS
 export const MACHINE_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '9ace4ac8'));
 
 /** Releases that have `steppe machine remove`. */
-export const REMOVING_RELEASES: readonly Release[] = RELEASES.filter((release) => isAfter(release, '9ace4ac8'));
+export const REMOVING_RELEASES: readonly Release[] = RELEASES.filter((release) => isSince(release, '0cb9f4b0'));
 
 /** The oldest and the newest, so that the usual run does not grow with each release; all with `STEPPE_TEST_ALL_RELEASES=1`. */
 export const replayed = <T>(byRelease: readonly T[]): readonly T[] =>

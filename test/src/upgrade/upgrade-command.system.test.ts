@@ -19,6 +19,7 @@ const EARLIER =
         ['0.3.0', () => buildRelease('4397b76a')],
         ['0.4.0', () => buildRelease('c4a3c6ba')],
         ['0.5.0', () => buildRelease('9ace4ac8')],
+        ['0.6.0', () => buildRelease('0cb9f4b0')],
       ] as const)
     : ([['0.3.9', () => root]] as const);
 
