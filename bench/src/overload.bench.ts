@@ -2,7 +2,7 @@
 import { HAS_ETCD } from '@steppe/state/testing';
 import { prepareBaseline } from './baseline-build.js';
 import { PATIENCE_MS } from './fleet/flood.js';
-import { MAX_RECOVERY_MS, PROMPT_MS, type Probe } from './fleet/operator.js';
+import { LIST_EVERY_S, MAX_RECOVERY_MS, PROMPT_MS, type Probe } from './fleet/operator.js';
 import {
   ALLOCATIONS_PER_NODE,
   LOADS,
@@ -96,6 +96,8 @@ const ROWS: readonly Row[] = [
   },
   probeRow("operator's writes that succeed", 'writes'),
   { name: 'time of those writes, median', cell: (result) => medianOf(successesMs(result, 'writes')) },
+  probeRow("operator's lists that succeed", 'lists'),
+  { name: 'time of those lists, median', cell: (result) => medianOf(successesMs(result, 'lists')) },
   probeRow('health answered', 'health'),
   { name: 'time of those answers, median', cell: (result) => medianOf(successesMs(result, 'health')) },
   { name: 'time of those answers, slowest', cell: (result) => slowestOf(successesMs(result, 'health')) },
@@ -117,10 +119,11 @@ const ROWS: readonly Row[] = [
 const describeMethod = ({ nodes, seconds, rate, connections }: OverloadSize): readonly string[] => [
   `For each load, three new servers with ACLs and without TLS have ${grouped(nodes)} simulated nodes and ${grouped(nodes * ALLOCATIONS_PER_NODE)} allocations. ` +
     `For ${seconds} s, one token registers or dispatches ${grouped(rate)} batch jobs of one allocation a second, or lists all allocations on ${grouped(connections)} connections, ` +
-    'each of which asks again at once after an answer, and otherwise after a second. ' +
+    'each of which asks again at once after an answer, and otherwise after a second. With `filters`, each list has a filter of its own, so that no two share their encoding. ' +
     `The callers use all servers and many addresses, keep their connections, and wait ${PATIENCE_MS / 1_000} s. The servers share the cores with the nodes and the load.`,
   "Steppe's nodes also poll, run and report their allocations. Nomad's only register and send heartbeats, so its allocations stay pending, and its servers have less to do.",
   'Each second, an operator with another token writes a namespace through the next server, and asks the server that led at the start for its health, and for one of `members`, `self` and `schedulers`. ' +
+    `Every ${LIST_EVERY_S} s, the operator lists all allocations with their resources. ` +
     'Once each, the operator takes a CPU profile of a second, and waits for the first frame of `monitor`. ' +
     `Each of these requests has a new connection, and counts if it gets status 200 within ${PATIENCE_MS / 1_000} s. ` +
     `The region is normal again once a write, the registration of a new job and its evaluation have together taken at most ${PROMPT_MS / 1_000} s.`,

@@ -23,10 +23,11 @@ let open = 0;
 async function send(caller: number): Promise<boolean> {
   tally.sent += 1;
   open += 1;
-  const { status, text, ms } = await call(`${urls[caller % urls.length]}${path}`, {
+  const numbered = (text: string): string => text.replaceAll('{n}', `${tally.sent}`);
+  const { status, text, ms } = await call(`${urls[caller % urls.length]}${numbered(path)}`, {
     token,
     agent,
-    body: body === undefined ? undefined : (JSON.parse(body.replaceAll('{n}', `${tally.sent}`)) as object),
+    body: body === undefined ? undefined : (JSON.parse(numbered(body)) as object),
     localAddress: addresses[Math.floor(caller / urls.length) % addresses.length] ?? '',
     withinMs: PATIENCE_MS,
     reading: 'drop',

@@ -8,7 +8,7 @@ export interface FloodSettings {
   readonly urls: readonly string[];
   readonly token: string;
   readonly path: string;
-  /** JSON, in which `{n}` becomes the number of the request. */
+  /** JSON. Here and in the path, `{n}` becomes the number of the request. */
   readonly body?: string;
   readonly seconds: number;
   /** Requests each second, which wait for no earlier one; or connections, each of which asks again after its reply. */

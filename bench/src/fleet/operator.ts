@@ -7,10 +7,11 @@ import { PATIENCE_MS } from './flood.js';
 /** A region is normal when a write, a registration and its evaluation together take no longer. */
 export const PROMPT_MS = 3_000;
 export const MAX_RECOVERY_MS = 60_000;
+export const LIST_EVERY_S = 5;
 const POLL_MS = 100;
 const AGENT_ROUTES = ['members', 'self', 'schedulers'];
 
-export type Probe = 'writes' | 'health' | 'agent' | 'profile' | 'monitor';
+export type Probe = 'writes' | 'lists' | 'health' | 'agent' | 'profile' | 'monitor';
 export type Probes = Readonly<Record<Probe, readonly Outcome[]>>;
 
 /** Uses the management token, and a new connection for each request. */
@@ -26,7 +27,14 @@ export class Operator {
 
   /** Probes each second, without waiting for earlier probes. */
   async probe(seconds: number, signal: AbortSignal): Promise<Probes> {
-    const asked: Record<Probe, Promise<Outcome>[]> = { writes: [], health: [], agent: [], profile: [], monitor: [] };
+    const asked: Record<Probe, Promise<Outcome>[]> = {
+      writes: [],
+      lists: [],
+      health: [],
+      agent: [],
+      profile: [],
+      monitor: [],
+    };
     const begunMs = performance.now();
     for (let second = 0; second < seconds; second += 1) {
       await pause(begunMs + (second + 0.5) * 1_000 - performance.now());
@@ -34,6 +42,9 @@ export class Operator {
       asked.writes.push(this.#writeNamespace(PATIENCE_MS));
       asked.health.push(this.#ask('/v1/agent/health'));
       asked.agent.push(this.#ask(`/v1/agent/${AGENT_ROUTES[second % AGENT_ROUTES.length]}`));
+      // The filter keeps the list from being served from a cache.
+      if (second % LIST_EVERY_S === LIST_EVERY_S - 1)
+        asked.lists.push(this.#ask(`/v1/allocations?resources=true&filter=ID!=%22${second}%22`, { reading: 'drop' }));
       if (second === Math.floor(seconds / 3))
         asked.profile.push(this.#ask('/v1/agent/pprof/profile?seconds=1', { reading: 'drop' }));
       if (second === Math.floor(seconds / 2)) asked.monitor.push(this.#ask('/v1/agent/monitor', { reading: 'peek' }));

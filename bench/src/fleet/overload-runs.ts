@@ -11,7 +11,7 @@ import { startFlood, type FloodSettings, type FloodTally } from './flood.js';
 import { NomadFleet } from './nomad-fleet.js';
 import { Operator, type Probes } from './operator.js';
 
-export const LOADS = ['registrations', 'lists', 'dispatches'] as const;
+export const LOADS = ['registrations', 'lists', 'filters', 'dispatches'] as const;
 export type Load = (typeof LOADS)[number];
 
 export interface OverloadSize {
@@ -72,6 +72,8 @@ export async function measureOverload({ product, main }: Contender, load: Load, 
 
 function describeLoad(load: Load, { rate, connections }: OverloadSize): Pick<FloodSettings, 'path' | 'body' | 'pace'> {
   if (load === 'lists') return { path: '/v1/allocations', pace: { connections } };
+  // Each list differs, so that no two share their encoding.
+  if (load === 'filters') return { path: '/v1/allocations?filter=ID!=%22{n}%22', pace: { connections } };
   if (load === 'dispatches') return { path: `/v1/job/${PARENT}/dispatch`, body: '{}', pace: { rate } };
   return { path: '/v1/jobs', body: JSON.stringify({ Job: jobOf('flood-{n}', SMALL_JOB) }), pace: { rate } };
 }
