@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { eventually, RecordingLogger } from '@steppe/testing';
+import { eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { createMember, type CreateMemberOptions } from './create-member.js';
 import type { PoolMember } from './membership/pool-member.js';
 
@@ -108,8 +108,9 @@ test('the name of a failed member is taken, and that of one that has left is fre
   expect((await start({ name: 'polite', join: [calm.address] })).members()).toHaveLength(2);
 });
 
+/** On the default host, any other member could get its port, and answer in its place. */
 async function stoppedSeed(): Promise<PoolMember> {
-  const seed = await start();
+  const seed = await start({ host: ownLoopbackHost() });
   await seed.stop();
   return seed;
 }
@@ -119,7 +120,8 @@ test('a member waits for a seed that starts later', async () => {
   const logger = new RecordingLogger();
   const waiting = start({ join: [address], waitForSeedMs: Number.POSITIVE_INFINITY, logger });
   await eventually(() => expect(logger.messages('warn')).toContain('waiting for a seed'));
-  await start({ port: Number(address.split(':')[1]) });
+  const [host = '', port] = address.split(':');
+  await start({ host, port: Number(port) });
   expect((await waiting).members()).toHaveLength(2);
 });
 
