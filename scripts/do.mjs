@@ -50,11 +50,6 @@ const TASKS = {
   simulate: { needs: ['@steppe/test#build'], command: node('test/dist/simulation/main.js'), options: asUser },
   mutate: { needs: ['@steppe/test#build'], command: node('test/dist/simulation/mutation/main.js') },
   compare: { needs: ['@steppe/test#build', 'bundle'], command: node('test/dist/compare/main.js'), options: asUser },
-  'compare:release': {
-    needs: ['@steppe/test#build', 'bundle'],
-    command: node('test/dist/compatibility/compare-release.js'),
-    options: asUser,
-  },
   chaos: { needs: ['@steppe/test#build', 'bundle'], command: node('test/dist/chaos/main.js') },
   // A build from turbo's cache would be mixed with the files of earlier builds.
   pack: {

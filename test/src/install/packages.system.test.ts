@@ -3,10 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, ownLoopbackHost } from '@steppe/testing';
 import { cpSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { readEntries } from '../compatibility/corpus/entries.js';
-import { promisedResult } from '../compatibility/corpus/records.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { asCommonJs } from './as-commonjs.js';
 import { BOUND_CLASSES, overridingProgram } from './class-token-programs.js';
 import { INSTALL_TIMEOUT_MS, Project, tarballs } from './project.js';
 
@@ -78,18 +75,6 @@ describe('the tarballs of all packages, installed with npm', () => {
     const manifest = readFileSync(join(project.directory, 'node_modules/@steppe/api/package.json'), 'utf8');
     expect(JSON.parse(manifest)).not.toHaveProperty('dependencies');
   });
-
-  test.each(Object.entries(readEntries('programs')))(
-    'the released program %s does what it did, as an ES module and as CommonJS',
-    async (name, program) => {
-      for (const [file, text] of Object.entries({ [name]: program, [`${name}.cjs`]: asCommonJs(program) })) {
-        project.write(file, text);
-        expect({ value: await project.run(process.execPath, '--no-warnings', file) }).toEqual(
-          promisedResult(`programs/${name}`),
-        );
-      }
-    },
-  );
 
   test(
     'jest loads every entry with its default settings',

@@ -95,7 +95,7 @@ test('a source file invalidates the suites that depend on its package, and no ot
 test.each([
   'docs/reference/differences.json',
   'tooling/layers.json',
-  'test/compatibility/released.json',
+  'test/gate.json',
   'examples/shop/start.mjs',
 ])('%s invalidates the suites that test from outside', (path) => {
   expect(invalidatedBy(path)).toEqual(expect.arrayContaining(FROM_OUTSIDE));
