@@ -1,9 +1,6 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { ingressSettingsOf, type IngressSettings } from '@steppe/apps/internal';
-import { INGRESS_JOB } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { errorMessage } from '@steppe/values';
 import { JOB_NOTES } from './notes.js';
 
 const PARALLEL_REQUESTS = 8;
@@ -14,8 +11,6 @@ export interface JobsCheck {
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
-  /** Why the job of the ingress could not be read, whose settings decide on the tags of all others. */
-  readonly ingressProblem: string | undefined;
   /** The versions of Steppe that the servers and nodes run, as far as the token may know. */
   readonly versions: readonly string[];
 }
@@ -24,7 +19,6 @@ export interface JobsCheck {
 export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
   const stubs = (await client.get('/v1/jobs', { namespace: '*' })).filter(({ Stop, ParentID }) => !Stop && !ParentID);
   const concerned = new Map<(typeof JOB_NOTES)[number], string[]>(JOB_NOTES.map((note) => [note, []]));
-  const { ingress, ingressProblem } = await readIngress(client);
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace })).catch((error: unknown) => {
@@ -32,26 +26,12 @@ export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
       denied += 1;
       return undefined;
     });
-    for (const [note, names] of concerned)
-      if (job !== undefined && note.applies(job, ingress)) names.push(`${namespace}/${id}`);
+    for (const [note, names] of concerned) if (job !== undefined && note.applies(job)) names.push(`${namespace}/${id}`);
   });
-  return { concerned, checked: stubs.length - denied, denied, ingressProblem, versions: await readVersions(client) };
+  return { concerned, checked: stubs.length - denied, denied, versions: await readVersions(client) };
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;
-
-/** Asks for the job itself, because a list omits the namespaces that the token may not read. */
-async function readIngress(
-  client: ApiClient,
-): Promise<{ readonly ingress?: IngressSettings | undefined; readonly ingressProblem?: string }> {
-  try {
-    const job = await unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB));
-    return job?.Stop === true ? {} : { ingress: ingressSettingsOf(job) };
-  } catch (error) {
-    const needsToken = `that needs a token with read-job in the namespace ${INGRESS_JOB.namespace}.`;
-    return { ingressProblem: isDenied(error) ? needsToken : errorMessage(error) };
-  }
-}
 
 async function readVersions(client: ApiClient): Promise<readonly string[]> {
   const members = (await client.get('/v1/agent/members', {}).catch(() => undefined))?.Members ?? [];

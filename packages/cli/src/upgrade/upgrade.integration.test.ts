@@ -180,7 +180,7 @@ skipUnless(
   test('prints the notes and warnings of an agent until it is upgraded', async () => {
     const trial = 'echo "==> EXTENSION: a typo"; echo "==> The agent can be composed."';
     const machine = await createMachine({ running: '0.3.0', trial });
-    expect((await machine.upgrade()).output).toMatch(/^Upgrade notes[^]*a typo[^]*strict = true[^]*is ready/);
+    expect((await machine.upgrade()).output).toMatch(/^Upgrade notes[^]*a typo[^]*is ready/);
     expect((await machine.upgrade()).output).not.toContain('Upgrade notes');
   });
 

@@ -14,8 +14,7 @@ import {
 import { positiveDuration } from '../shared/duration-flag.js';
 import { checkJobs, type JobsCheck } from './check-jobs.js';
 import { checkAgent, type AgentCheck } from './check-machine.js';
-import { checkShares } from './check-shares.js';
-import { jobItems, machineItems, oldestOf, problemItems, shareItems } from './report.js';
+import { jobItems, machineItems, oldestOf, problemItems } from './report.js';
 
 const NS_PER_MS = 1e6;
 
@@ -54,7 +53,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes, or within seconds under servers up to 0.5.0. It warns if a client returns too late. Needs no token. Exit code 1 if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);
@@ -82,7 +81,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
 
 function checkFlags(flags: Context['flags']): void {
   if (flags.from !== undefined && !/^\d+\.\d+\.\d+(-\w+)?$/.test(flags.from))
-    throw new UsageError(`-from must be a version such as 0.3.0, got ${goQuote(flags.from)}`);
+    throw new UsageError(`-from must be a version such as 0.6.0, got ${goQuote(flags.from)}`);
   if (flags.config !== undefined && flags.dir !== undefined) throw new UsageError('-config cannot be used with -dir');
   const idle = (flags.check === true ? (['force', 'timeout'] as const) : []).find((flag) => flags[flag] !== undefined);
   if (idle !== undefined) throw new UsageError(`-${idle} cannot be used with -check`);
@@ -101,10 +100,7 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
   ]);
   const from = flags.from ?? running;
   const problems = problemItems(agents);
-  const notes = [
-    ...machineItems(agents, flags.from, io),
-    ...(typeof jobs === 'string' ? [] : [...shareItems(jobs.excesses), ...jobItems(jobs, from)]),
-  ];
+  const notes = [...machineItems(agents, flags.from, io), ...(typeof jobs === 'string' ? [] : jobItems(jobs, from))];
   const scope = [
     agents.length === 0
       ? 'This machine has no agent; -dir or -config names one.'
@@ -112,9 +108,6 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
     typeof jobs === 'string'
       ? `The jobs were not checked: ${jobs}`
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
-    ...(typeof jobs === 'string' || jobs.ingressProblem === undefined
-      ? []
-      : [`Their tags were not checked against the settings of the ingress: ${jobs.ingressProblem}`]),
   ];
   const isUnchecked = typeof jobs === 'string' && agents.every(({ config }) => config === undefined);
   const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : 'No upgrade note applies.';
@@ -128,10 +121,7 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
 }
 
 /** @returns the reason, if the jobs cannot be read */
-async function readJobs({
-  flags,
-  io,
-}: Context): Promise<(JobsCheck & { readonly excesses: readonly string[] }) | string> {
+async function readJobs({ flags, io }: Context): Promise<JobsCheck | string> {
   const needsToken = 'that needs a token with list-jobs and read-job.';
   try {
     const client = createCommandClient({ flags, io });
@@ -139,7 +129,7 @@ async function readJobs({
     // A list of all namespaces is empty, and no error, for a caller who may read none.
     if (jobs.checked === 0 && connectionOf({ flags, io }).token === '')
       await client.get('/v1/jobs', { namespace: 'default' });
-    return { ...jobs, excesses: await checkShares(client) };
+    return jobs;
   } catch (error) {
     return error instanceof UnexpectedResponse && error.status === 403 ? needsToken : errorMessage(error);
   }
