@@ -1,12 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { chooseBackup } from './fetch-backup.js';
 
-const ALL = [
+const backups = [
   { id: 'aa11', file: 'a', host: 'one' },
   { id: 'aa22', file: 'a', host: 'one' },
   { id: 'bb11', file: 'b', host: 'one' },
   { id: 'cc11', file: 'b', host: 'two' },
 ].map((each, timeMs) => ({ ...each, timeMs, bytes: 1 }));
+const ALL = { backups, unreadable: [] };
 
 test('a backup is chosen only if the choice is clear', () => {
   expect(['latest', 'aa1', 'cc'].map((wanted) => chooseBackup(ALL, wanted, 'a').id)).toEqual(['aa22', 'aa11', 'cc11']);
@@ -14,4 +15,11 @@ test('a backup is chosen only if the choice is clear', () => {
   expect(() => chooseBackup(ALL, 'aa', 'a')).toThrow('Several backups');
   expect(() => chooseBackup(ALL, 'latest', 'c')).toThrow('has no backup of c');
   expect(() => chooseBackup(ALL, '', 'a')).toThrow('has no backup');
+});
+
+test('while a snapshot is unreadable, only an ID chooses a backup', () => {
+  const listing = { backups, unreadable: ['dd11', 'dd22'] };
+  expect(chooseBackup(listing, 'aa1', 'a').id).toBe('aa11');
+  for (const wanted of ['latest', 'dd'])
+    expect(() => chooseBackup(listing, wanted, 'a')).toThrow('cannot read the snapshot dd11, and 1 more');
 });

@@ -9,7 +9,7 @@ import { formatAge, formatTime } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { checkRepository, CLUSTER_FILE, parseVolumeFile, variablesIn, type Repository } from './repository.js';
-import type { StoredBackup } from './restic.js';
+import { describeUnreadable, type BackupListing, type StoredBackup } from './restic.js';
 import { readStoredSecrets } from './stored-secrets.js';
 
 export const REPOSITORY_FLAGS = {
@@ -55,11 +55,17 @@ export function describeBackup({ id, file, timeMs }: StoredBackup): string {
 }
 
 /** @param wanted - the beginning of an ID, which may be that of another file, or `latest` for the newest of `file` */
-export function chooseBackup(all: readonly StoredBackup[], wanted: string, file: string): StoredBackup {
+export function chooseBackup({ backups, unreadable }: BackupListing, wanted: string, file: string): StoredBackup {
   const isLatest = wanted === 'latest';
-  const matches = all.filter((each) => (isLatest ? each.file === file : wanted !== '' && each.id.startsWith(wanted)));
+  const matches = backups.filter((each) =>
+    isLatest ? each.file === file : wanted !== '' && each.id.startsWith(wanted),
+  );
   const newest = matches.at(-1);
   const advice = '`steppe backups list` shows the IDs';
+  if (unreadable.length > 0 && (isLatest || newest === undefined))
+    throw new Error(
+      `${describeUnreadable(unreadable)}, so the backup that you want may be missing. Try again, or name another; ${advice}`,
+    );
   if (newest === undefined)
     throw new Error(`The repository has no backup ${isLatest ? `of ${describeFile(file)}` : `"${wanted}"`}; ${advice}`);
   if (!isLatest && matches.length > 1) throw new Error(`Several backups have an ID that begins with "${wanted}"`);

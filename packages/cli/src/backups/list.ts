@@ -6,7 +6,7 @@ import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/comm
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { describeFile, findRepository, REPOSITORY_FLAGS, SHORT_ID } from './fetch-backup.js';
 import { parseVolumeFile } from './repository.js';
-import { Restic, type StoredBackup } from './restic.js';
+import { describeUnreadable, Restic, type StoredBackup } from './restic.js';
 
 export const backupsList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS, ...REPOSITORY_FLAGS },
@@ -14,8 +14,10 @@ export const backupsList = defineCommand({
   help: 'Lists the complete backups of the cluster and of volumes, oldest first. Needs restic on this machine, and either a management token, or -repository and no cluster.',
   run: async ({ flags, io }) => {
     const repository = await findRepository(flags, io, () => createCommandClient({ flags, io }));
-    const all = await (await Restic.open(repository, { environment: io.environment })).list();
-    io.writeOut(formatted(flags, all.map(encodeBackup)) ?? `${all.length === 0 ? 'No backups' : tableOf(all)}\n`);
+    const { backups, unreadable } = await (await Restic.open(repository, { environment: io.environment })).list();
+    const isEmpty = backups.length === 0 && unreadable.length === 0;
+    io.writeOut(formatted(flags, backups.map(encodeBackup)) ?? `${isEmpty ? 'No backups' : tableOf(backups)}\n`);
+    if (unreadable.length > 0) throw new Error(`The list may be incomplete: ${describeUnreadable(unreadable)}`);
     return 0;
   },
 });

@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { closedPort, hasRestic, hasSeaweedFs, S3Server, skipUnless } from '@steppe/testing';
+import { closedPort, createTempDirectory, hasRestic, hasSeaweedFs, S3Server, skipUnless } from '@steppe/testing';
 import { randomBytes } from 'node:crypto';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { Repository } from './repository.js';
 import type { Chunks } from './restic-process.js';
@@ -40,13 +42,13 @@ skipUnless(
       ['backup', '--host=steppe', '--tag=steppe,pair=1', '--stdin', '--stdin-filename=a.tar'],
       chunksOf(Buffer.from('c')),
     );
-    expect((await restic.list()).map(({ bytes }) => bytes)).toEqual([3, CONTENT.length]);
+    expect((await restic.list()).backups.map(({ bytes }) => bytes)).toEqual([3, CONTENT.length]);
 
     await restic.retain(['--keep-last=1']);
 
     expect(JSON.parse(await restic.run(['snapshots', '--json']))).toHaveLength(2);
     const reader = await open({ credentials: s3.readOnly });
-    const [kept] = await reader.list();
+    const [kept] = (await reader.list()).backups;
     expect(kept?.file).toBe('a.tar');
     expect(kept && (await buffer(reader.read(kept))).equals(CONTENT)).toBe(true);
     await expect(reader.store('b.tar', chunksOf(CONTENT))).rejects.toThrow('Access Denied');
@@ -56,7 +58,7 @@ skipUnless(
     const stopping = new AbortController();
     const reader = await Restic.open(restic.repository, { environment, signal: stopping.signal });
     const read = async (): Promise<void> => {
-      for (const each of (await reader.list()).slice(-1))
+      for (const each of (await reader.list()).backups.slice(-1))
         for await (const _ of reader.read(each)) stopping.abort(new Error('interrupted'));
     };
     await expect(read()).rejects.toThrow('interrupted');
@@ -78,4 +80,24 @@ skipUnless(
       ),
     ]);
   });
+});
+
+skipUnless(
+  test,
+  hasRestic,
+  'restic is not installed',
+)('a snapshot that cannot be read stops the retention, and costs no backup', async () => {
+  const url = createTempDirectory();
+  const restic = await Restic.open({ url, passphrase: 'secret', credentials: {} }, { environment, creates: true });
+  await restic.store('a.tar', chunksOf(Buffer.from('data')));
+  const [{ id }] = JSON.parse(await restic.run(['snapshots', '--json', '--tag=steppe-complete']));
+  const mark = join(url, 'snapshots', id);
+  const content = readFileSync(mark);
+  rmSync(mark);
+  writeFileSync(mark, randomBytes(content.length));
+
+  await expect(restic.retain(['--keep-last=1'])).rejects.toThrow(`cannot read the snapshot ${id}`);
+
+  writeFileSync(mark, content);
+  expect(await restic.list()).toMatchObject({ backups: [{ file: 'a.tar' }], unreadable: [] });
 });

@@ -15,7 +15,14 @@ const MARK_TAG = 'steppe-complete';
 const ABSENT = /specified key does not exist|config: no such file/i;
 
 const STRINGS = v.array(v.string());
-const SNAPSHOT = v.object({ id: v.string(), time: v.string(), hostname: v.string(), paths: STRINGS, tags: STRINGS });
+/** Other programs may share the repository, and their snapshots can lack a host and tags. */
+const SNAPSHOT = v.object({
+  id: v.string(),
+  time: v.string(),
+  hostname: v.optional(v.string(), ''),
+  paths: v.nullish(STRINGS, []),
+  tags: v.nullish(STRINGS, []),
+});
 type Snapshot = v.InferOutput<typeof SNAPSHOT>;
 
 interface Options extends ResticOptions {
@@ -35,6 +42,13 @@ export interface StoredBackup {
   /** When restic began to read it. */
   readonly timeMs: number;
   readonly bytes: number;
+}
+
+export interface BackupListing {
+  /** The complete files, oldest first. */
+  readonly backups: readonly StoredBackup[];
+  /** The IDs of the snapshots that could not be read. Each may stand for a file that `backups` lacks. */
+  readonly unreadable: readonly string[];
 }
 
 /**
@@ -93,9 +107,10 @@ export class Restic {
     return bytes;
   }
 
-  /** The complete files, oldest first. Takes no lock. */
-  async list(): Promise<readonly StoredBackup[]> {
-    return pairsIn(await this.#snapshots())
+  /** Takes no lock. */
+  async list(): Promise<BackupListing> {
+    const { snapshots, unreadable } = await this.#readSnapshots();
+    const backups = pairsIn(snapshots)
       .map(({ data: { id, time, hostname, paths }, mark }) => ({
         id,
         host: hostname,
@@ -104,6 +119,7 @@ export class Restic {
         bytes: Number(tagOf(mark, 'bytes')),
       }))
       .sort((a, b) => a.timeMs - b.timeMs);
+    return { backups, unreadable };
   }
 
   /** Takes no lock. Throws instead of ending unless it has yielded the whole file. */
@@ -128,28 +144,46 @@ export class Restic {
     await this.run(['prune']);
   }
 
+  get #host(): string {
+    return this.options.host ?? 'steppe';
+  }
+
   get #hostFlag(): string {
-    return `--host=${this.options.host ?? 'steppe'}`;
+    return `--host=${this.#host}`;
   }
 
   async #forgetUnpaired(): Promise<void> {
-    const all = await this.#snapshots(this.#hostFlag);
+    const { snapshots, unreadable } = await this.#readSnapshots();
+    // The partner of an unreadable snapshot would look like an incomplete file.
+    if (unreadable.length > 0) throw new Error(describeUnreadable(unreadable));
+    const all = snapshots.filter(({ hostname }) => hostname === this.#host);
     const paired = new Set(pairsIn(all).flatMap(({ data, mark }) => [data, mark]));
     const ids = all.filter((each) => !paired.has(each)).map(({ id }) => id);
     if (ids.length > 0) await this.run(['forget', ...ids]);
   }
 
-  async #snapshots(...filters: readonly string[]): Promise<readonly Snapshot[]> {
-    const json = await this.run([
-      '--no-lock',
-      'snapshots',
-      '--json',
-      `--tag=${DATA_TAG}`,
-      `--tag=${MARK_TAG}`,
-      ...filters,
-    ]);
-    return decodeJson(v.nullable(v.array(SNAPSHOT)), json, { subject: "restic's list of snapshots" }) ?? [];
+  /** `restic snapshots` succeeds without those that it cannot read, so its output is compared with the names in the storage. */
+  async #readSnapshots(): Promise<{ readonly snapshots: readonly Snapshot[]; readonly unreadable: readonly string[] }> {
+    const stored = await this.#listSnapshotIds();
+    const json = await this.run(['--no-lock', 'snapshots', '--json']);
+    const all = decodeJson(v.nullable(v.array(SNAPSHOT)), json, { subject: "restic's list of snapshots" }) ?? [];
+    const read = new Set(all.map(({ id }) => id));
+    const missing = [...stored].filter((id) => !read.has(id));
+    // Another region may have deleted them meanwhile.
+    const remaining = missing.length > 0 ? await this.#listSnapshotIds() : stored;
+    return {
+      snapshots: all.filter(({ tags }) => tags.includes(DATA_TAG) || tags.includes(MARK_TAG)),
+      unreadable: missing.filter((id) => remaining.has(id)),
+    };
   }
+
+  async #listSnapshotIds(): Promise<ReadonlySet<string>> {
+    return new Set((await this.run(['--no-lock', 'list', 'snapshots'])).split('\n').filter(Boolean));
+  }
+}
+
+export function describeUnreadable([first, ...others]: readonly string[]): string {
+  return `restic cannot read the snapshot ${first}${others.length > 0 ? `, and ${others.length} more` : ''}`;
 }
 
 const tagOf = ({ tags }: Snapshot, name: string): string | undefined =>
