@@ -11,6 +11,7 @@ const run = promisify(execFile);
 const ESBUILD = fileURLToPath(new URL('../../../../node_modules/.bin/esbuild', import.meta.url));
 const PROGRAM = fileURLToPath(new URL('../testing/profiled-program.ts', import.meta.url));
 const WORKER_PROGRAM = fileURLToPath(new URL('../testing/worker-program.ts', import.meta.url));
+const STALLING_PROGRAM = fileURLToPath(new URL('../testing/stalling-program.ts', import.meta.url));
 
 interface Outcome {
   readonly profile?: string;
@@ -31,6 +32,7 @@ beforeAll(async () => {
     "--banner:js=import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
   await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
   await run(ESBUILD, [WORKER_PROGRAM, ...options, banner, '--log-level=error', `--outfile=${directory}/worker.mjs`]);
+  await run(ESBUILD, [STALLING_PROGRAM, ...options, banner, '--log-level=error', `--outfile=${directory}/stall.mjs`]);
 });
 
 const runProgram = async (...flags: string[]): Promise<Outcome> => {
@@ -74,4 +76,9 @@ test('a worker thread takes each kind of profile', async () => {
   expect(threads).toContain('worker 1');
   for (const profile of [heap, cpu, allocs]) expect(profile).toMatch(/\bwork\b/);
   expect(trace).toContain('"traceEvents":[{');
+});
+
+test('the stall watch does not freeze a program in which a profiled thread ends during a synchronous call', async () => {
+  const { stdout } = await run(process.execPath, [join(directory, 'stall.mjs')]);
+  expect(stdout).toContain('execFileSync\ncallSynchronously');
 });

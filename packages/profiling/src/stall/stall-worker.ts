@@ -1,7 +1,10 @@
 /**
  * The source of the watchdog thread for the event loop of its parent. It checks whether a counter changes; while it
- * does not, it pauses the parent briefly to read its stack. A sampling profiler does not work here: V8's does not
- * know the names of functions compiled before the sampling started, and a long loop runs exactly such code.
+ * does not, it interrupts the parent with an expression that throws, and reads the stack from the exception.
+ *
+ * The watchdog must never pause its parent. If the pause begins inside the handler of another inspector message, Node.js
+ * does not deliver the message that would resume it. A sampling profiler does not work either: V8's does not know the
+ * names of functions compiled before the sampling started, and a long loop runs exactly such code.
  *
  * Kept as a string, so that it needs no separate file when the program is bundled.
  */
@@ -39,7 +42,7 @@ const askForStack = (stallMs) => {
   nextStackMs = stallMs * 2;
   try {
     if (session === undefined) connect();
-    else post?.('Debugger.pause');
+    else interrupt();
   } catch (error) {
     clearInterval(timer);
     parentPort.postMessage({ error: String(error) });
@@ -49,32 +52,31 @@ const askForStack = (stallMs) => {
 const connect = () => {
   session = new Session();
   session.connectToMainThread();
-  const urls = new Map();
-  session.on('Debugger.scriptParsed', ({ params: { scriptId, url } }) => urls.set(scriptId, url));
-  session.on('Debugger.paused', ({ params: { callFrames } }) => {
-    post?.('Debugger.resume');
-    const frames = callFrames.map(({ functionName, location: { scriptId, lineNumber, columnNumber } }) => {
-      return { functionName, url: urls.get(scriptId) ?? '', lineNumber, columnNumber };
-    });
-    stacks.push({ atMs: performance.now() - movedAt, frames });
-  });
-  if (threadId === 0) return begin((method) => session?.post(method));
+  if (threadId === 0) return begin((method, params) => session?.post(method, params, (_, result) => note(result)));
   // The inspector of a worker is only reached through that of the main thread.
-  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => {
-    const message = JSON.parse(params.message);
-    if (message.method !== undefined) session?.emit(message.method, message);
-  });
+  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => note(JSON.parse(params.message).result));
   session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
     if (!workerInfo.title.startsWith('[worker ' + threadId + ']')) return;
-    begin((method) => session?.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method }) }));
+    begin((method, params) =>
+      session?.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) }),
+    );
   });
   session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
 };
 
 const begin = (send) => {
   post = send;
-  post('Debugger.enable');
-  post('Debugger.pause');
+  // V8 records the stacks of exceptions only while this domain is enabled.
+  post('Runtime.enable');
+  interrupt();
+};
+
+const interrupt = () => post?.('Runtime.evaluate', { expression: 'throw 0', silent: true });
+
+const note = (result) => {
+  // The innermost frame is that of the expression.
+  const frames = result?.exceptionDetails?.stackTrace?.callFrames.slice(1) ?? [];
+  if (frames.length > 0) stacks.push({ atMs: performance.now() - movedAt, frames });
 };
 
 /** Disconnecting also cancels pending requests. */
