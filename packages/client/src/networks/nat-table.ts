@@ -4,6 +4,7 @@ import * as v from 'valibot';
 import type { BridgeSettings } from '../drivers/group-networks.js';
 import type { RunProgram } from '../host/run-program.js';
 import { decodeListing, type NftObject } from './nft-listing.js';
+import { runNftScript } from './nft-script.js';
 import type { EntryChanges, PortEntry } from './port-entries.js';
 
 /** Maps of forwarded ports: `any_…` for those on every address, which are used if the others have no entry. */
@@ -57,7 +58,7 @@ export class NatTable {
         return `add element ${table} ${mapOf(entry)} { ${shownKey(entry)}${comment} : ${entry.address} . ${entry.port} }`;
       }),
     ];
-    if (script.length > 0) await this.#run('nft', ['-f', '-'], script.join('\n'));
+    await runNftScript(this.#run, script);
   }
 }
 

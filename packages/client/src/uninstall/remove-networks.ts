@@ -3,6 +3,7 @@ import { runProgram } from '../host/run-program.js';
 import { bridgesOf, type BridgeOptions } from '../networks/bridge-options.js';
 import { readLinks } from '../networks/links.js';
 import { NamespaceNetworks, natTableOf } from '../networks/namespace-networks.js';
+import { runNftScript } from '../networks/nft-script.js';
 import { deletion } from '../networks/private/filter-table.js';
 import { privateTableOf } from '../networks/private/private-record.js';
 
@@ -14,7 +15,7 @@ const query = (program: string, ...args: readonly string[]): Promise<string> =>
 export async function removeNetworks(nodeId: string, options: BridgeOptions): Promise<readonly string[]> {
   await new NamespaceNetworks({ run: runProgram, logger: silentLogger }).removeOthers(nodeId, new Set());
   if ((await query('nft', 'list', 'tables', 'inet')).includes(privateTableOf(nodeId)))
-    await runProgram('nft', ['-f', '-'], deletion(privateTableOf(nodeId)).join('\n'));
+    await runNftScript(runProgram, deletion(privateTableOf(nodeId)));
   const links = await readLinks(runProgram).catch(() => []);
   const { ofAgent, ofEngine } = bridgesOf(options);
   const kept: string[] = [];

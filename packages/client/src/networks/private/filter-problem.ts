@@ -1,5 +1,6 @@
 import { errorMessage } from '@steppe/values';
 import type { RunProgram } from '../../host/run-program.js';
+import { runNftScript } from '../nft-script.js';
 import { definition, elementsOf } from './filter-table.js';
 
 /** Why this agent cannot enforce private ports; `undefined` if it can. Changes nothing. */
@@ -7,8 +8,8 @@ export async function filterProblem(run: RunProgram): Promise<string | undefined
   if (process.platform !== 'linux') return 'it does not run Linux';
   if (process.getuid?.() !== 0) return 'its agent does not run as root';
   const script = definition('steppe-trial', 'drop', elementsOf({ tcp: [], udp: [], admitted: [] }, []));
-  const attempt = (program: string, args: readonly string[], input?: string): Promise<string | undefined> =>
-    run(program, args, input).then(
+  const attempt = (program: string, trial: Promise<unknown>): Promise<string | undefined> =>
+    trial.then(
       () => undefined,
       (error: NodeJS.ErrnoException) => {
         if (error.code === 'ENOENT') return `the program ${program} is not installed`;
@@ -17,5 +18,9 @@ export async function filterProblem(run: RunProgram): Promise<string | undefined
         return errorMessage(error).split('\n')[0];
       },
     );
-  return (await attempt('nft', ['--check', '-f', '-'], script.join('\n'))) ?? attempt('ip', ['-V']);
+  return (
+    (await attempt('nft', run('nft', ['--version']))) ??
+    (await attempt('sh', runNftScript(run, script, ['--check']))) ??
+    attempt('ip', run('ip', ['-V']))
+  );
 }

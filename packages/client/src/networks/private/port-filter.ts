@@ -4,6 +4,7 @@ import { defaultRouteDevice } from '../../fingerprint/network-fingerprinter.js';
 import { runProgram, type RunProgram } from '../../host/run-program.js';
 import { readText } from '../../host/text-reader.js';
 import { readLinks } from '../links.js';
+import { runNftScript } from '../nft-script.js';
 import {
   changes,
   definition,
@@ -75,7 +76,7 @@ export class PortFilter {
     void this.#repairs.stop();
     return this.#queue.run(async () => {
       this.#written = undefined;
-      await this.#load(deletion(this.#options.table));
+      await runNftScript(this.#run, deletion(this.#options.table));
     });
   }
 
@@ -106,15 +107,11 @@ export class PortFilter {
     const [ssh, uplinks] = await Promise.all([this.sshPorts(), findUplinks(this.#run)]);
     const elements = elementsOf({ ...wanted, tcp: wanted.tcp.filter((port) => !ssh.has(port)) }, uplinks);
     const before = this.#written;
-    const replace = (): Promise<void> => this.#load(definition(table, refusal, elements));
+    const replace = (): Promise<void> => runNftScript(this.#run, definition(table, refusal, elements));
     this.#written = undefined;
     // Changes fail if somebody has deleted the table.
-    await (before === undefined ? replace() : this.#load(changes(table, before, elements)).catch(replace));
+    await (before === undefined ? replace() : runNftScript(this.#run, changes(table, before, elements)).catch(replace));
     this.#written = elements;
-  }
-
-  async #load(script: readonly string[]): Promise<void> {
-    if (script.length > 0) await this.#run('nft', ['-f', '-'], script.join('\n'));
   }
 }
 
