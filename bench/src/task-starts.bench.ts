@@ -55,8 +55,8 @@ async function serveArtifact(root: string, files: number): Promise<object> {
 /** @returns the median time of each build, in seconds */
 async function measure({ driver, tasks, rounds, files }: Case, builds: readonly string[]): Promise<readonly number[]> {
   const root = createTempDirectory();
-  // The driver watches a module with a default export, to find out whether that has run.
-  const module = join(writeFiles(root, { 'main.mjs': 'export default () => {};' }), 'main.mjs');
+  // Without `run`, the driver watches what the module does while it loads.
+  const module = join(writeFiles(root, { 'main.mjs': 'export default (context) => {};' }), 'main.mjs');
   const artifact = files === undefined ? {} : await serveArtifact(root, files);
   const more = driver === 'node' ? { Config: { module }, Resources: { CPU: 1, MemoryMB: 128 } } : artifact;
   const runs: { readonly agent: ComparedAgent; readonly seconds: number[] }[] = [];

@@ -92,7 +92,7 @@ test.concurrent('node runs a process in work_dir, and refuses it for a thread', 
 });
 
 test.concurrent('node ends a module that blocks for longer than its heartbeat', async () => {
-  const source = 'export default () => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); };';
+  const source = 'export default (_) => { Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0); };';
   const { events } = await runBatchTask(
     node,
     'node',

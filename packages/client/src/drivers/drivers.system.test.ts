@@ -330,7 +330,7 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
   });
 
   test('exits with code 1 after an exception and logs it to stderr', async () => {
-    const task = await run('export default () => { throw new Error("out of luck") }');
+    const task = await run('export default (_) => { throw new Error("out of luck") }');
     expect(await task.exit).toMatchObject({ exitCode: 1 });
     expect(log('stderr')).toContain('out of luck');
   });
@@ -342,19 +342,19 @@ describe.each(['process', 'thread'])('node, in a %s', (isolation) => {
   });
 
   test('kills a task whose event loop is blocked', async () => {
-    const task = await run('export default () => { for (;;); }', { heartbeat: '300ms' });
+    const task = await run('export default (_) => { for (;;); }', { heartbeat: '300ms' });
     expect(await task.exit).toMatchObject({
       reason: expect.stringContaining('no heartbeat for 300 ms: raise config.heartbeat'),
     });
   });
 
   test.each(['720h', '9600h'])('does not kill a task with a heartbeat of %s at once', async (heartbeat) => {
-    const task = await run('export default () => new Promise((resolve) => setTimeout(resolve, 100))', { heartbeat });
+    const task = await run('export default (_) => new Promise((resolve) => setTimeout(resolve, 100))', { heartbeat });
     expect(await task.exit).toMatchObject({ exitCode: 0, reason: '' });
   });
 
   test('ends a task that exceeds its memory limit', async () => {
-    const text = 'const all = []; export default () => { for (;;) all.push(new Array(1e5).fill(Math.random())); }';
+    const text = 'const all = []; export default (_) => { for (;;) all.push(new Array(1e5).fill(Math.random())); }';
     const task = await run(text, {}, { resources: { ...RESOURCES, memoryMb: 20 } });
     expect((await task.exit).exitCode).not.toBe(0);
   });

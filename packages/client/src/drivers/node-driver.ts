@@ -107,9 +107,8 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
         'driver.node.modules': installed.modules,
         ...libcAttribute(),
         'driver.node.isolation': modes.join(','),
-        // Earlier releases refuse the setting.
+        // The jobs of apps have constraints on these two.
         'driver.node.run': RUN_MODES.join(','),
-        // Earlier releases ignore the setting of apps.
         'driver.node.restart_unhealthy': '1',
         ...(modes.includes('sandbox') && { 'driver.node.executable': '1' }),
       },

@@ -8,7 +8,8 @@ import type { TaskContext } from './module-task.js';
 /** A default export that the driver calls. */
 export type TaskFunction = (context: TaskContext) => unknown;
 
-interface App {
+/** What the driver needs of an Express app. */
+export interface App {
   listen(port: number): HttpServer;
 }
 
@@ -32,8 +33,6 @@ export const listeningAddresses = (): readonly AddressInfo[] =>
 
 /** Whether the program has passed an app or a function to one of its servers. */
 export const isServed = (handler: object): boolean => servedHandlers.has(handler);
-
-export const hasStopHandler = (): boolean => STOP_SIGNALS.some((name) => process.listenerCount(name) > 0);
 
 /** Whether the task has a port on which the program has not listened. */
 export const hasFreePort = (): boolean => !hasTakenPort && typeof taskPort() === 'number';
@@ -75,14 +74,11 @@ export const propertyOf = (value: unknown, name: string): unknown => Reflect.get
 export const isApp = (value: unknown): value is App =>
   ['listen', 'handle'].every((name) => typeof propertyOf(value, name) === 'function');
 
-interface CallOptions {
-  readonly endsTask: boolean;
-  /** Called when the function has returned, with whether the task now ends although nobody has stopped it. */
-  readonly onReturn: (isEnding: boolean) => void;
-}
-
-/** Calls a default function, and aborts its signal when the task is stopped. */
-export async function callFunction(main: TaskFunction, { endsTask, onReturn }: CallOptions): Promise<void> {
+/**
+ * Calls a default function, and aborts its signal when the task is stopped.
+ * @param onReturn - is told whether the task now ends although nobody has stopped it
+ */
+export async function callFunction(main: TaskFunction, onReturn: (isEnding: boolean) => void): Promise<void> {
   const ending = new AbortController();
   const { signal } = ending;
   const abort = (name: NodeJS.Signals): void => ending.abort(new Error(`the task was asked to stop: ${name}`));
@@ -94,7 +90,7 @@ export async function callFunction(main: TaskFunction, { endsTask, onReturn }: C
   }
   // A server that the function has just closed emits `close` on the next tick.
   await nextTurn();
-  const isEnding = endsTask && openServers.size === 0;
+  const isEnding = openServers.size === 0;
   onReturn(isEnding && !signal.aborted);
   if (signal.aborted || isEnding) exitAfterOutput();
   else if (getEventListeners(signal, 'abort').length === 0) for (const name of STOP_SIGNALS) process.off(name, abort);
@@ -118,18 +114,12 @@ function contextOf(signal: AbortSignal): TaskContext {
   };
 }
 
-/**
- * Serves an app on the task's port until the task is stopped.
- * @param mayListen - whether the program has passed the app to other code, which may still serve it
- */
-export function serveApp(app: App, { mayListen }: { readonly mayListen: boolean }): void {
+/** Serves an app on the task's port until the task is stopped. */
+export function serveApp(app: App): void {
   const port = taskPort();
   if (typeof port === 'string') {
     process.stderr.write(`The default export is an Express app that does not listen, and ${port}.\n`);
-    if (!mayListen) exitAfterOutput(1);
-    process.once('beforeExit', () => {
-      if (!hasListened) process.exitCode = 1;
-    });
+    exitAfterOutput(1);
     return;
   }
   const server = app.listen(port);
@@ -150,7 +140,7 @@ export function serveApp(app: App, { mayListen }: { readonly mayListen: boolean 
 }
 
 /** The port of an exported app, or the reason why there is none. */
-function taskPort(): number | string {
+export function taskPort(): number | string {
   const { env } = process;
   const names = env['PORT'] ? ['PORT'] : Object.keys(env).filter((name) => name.startsWith('NOMAD_PORT_'));
   const [text, ...others] = new Set(names.map((name) => env[name]));

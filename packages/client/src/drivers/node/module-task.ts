@@ -4,7 +4,7 @@ export const RUN_MODES = ['program', 'function'] as const;
 
 /** Parameters of a `node` driver task. */
 export interface ModuleTask {
-  /** `undefined` calls a default function unless the module runs itself. */
+  /** Without it, the driver calls only a function with one parameter whose module does nothing by itself. */
   readonly run?: (typeof RUN_MODES)[number] | undefined;
   /** Absolute path of the main module, as the task sees it. */
   readonly module: string;

@@ -131,33 +131,10 @@ const PROGRAMS = Object.entries({
     else new Worker(import.meta.filename, { workerData: 1 }).on('message', console.log);`,
   'class.mjs': 'export default class Job {}; console.log("ran");',
   'object.cjs': 'module.exports = { default() { console.log("called"); } };',
-  'calls-itself.mjs': `export default ${MAIN} await main();`,
-  'calls-later.mjs': `export default ${MAIN} setTimeout(main, 20);`,
-  'calls-indirectly.mjs': `${MAIN} const start = async () => { await main() }\nstart()\nexport { main as default }`,
-  'calls-in-template.mjs':
-    'export default function shout(text) { return text.trim(); } console.log(`a ${shout("b")}`);',
-  'calls-in-export.mjs': `export default ${MAIN} export const result = await main();`,
-  'guarded.cjs': `${MAIN} module.exports = main; if (require.main === module) console.log("command");`,
-  'guarded.mjs': `export default ${MAIN} if (process.argv[1] === import.meta.filename) main();`,
-  'compiled.cjs': `${COMPILED} exports.default = main; ${MAIN} main().catch(console.error);`,
-  'unless-tested.mjs': `export default ${MAIN} if (process.env.NODE_ENV !== 'test') main();`,
-  'once.mjs': `export default ${MAIN} if (!process.env.BEGUN) { process.env.BEGUN = '1'; main(); }`,
-  'guarded-context.cjs': `const main = ({ args }) => console.log(args); module.exports = main;
-    if (!process.env.TEST && require.main === module) main({ args: [] });`,
-  'short-name.mjs': 'export default async function up() { console.log("ran"); } try { await up(); } catch {}',
-  'table.mjs': `export default ${MAIN} const commands = { main }; await commands[process.env.COMMAND ?? 'main']();`,
-  'table-later.mjs': `export default ${MAIN} const commands = { main }; setTimeout(() => commands['main'](), 1500);`,
-  'after-promise.mjs': `export default function main({ env }) { console.log('ran'); }
-    new Promise((resolve) => setTimeout(resolve, 1500, {})).then(main);`,
-  'throws-at-once.cjs':
-    'const up = () => { console.log("ran"); throw 1; }; module.exports = up; try { up(); } catch {}',
-  'member-later.mjs': `const commands = { up() { console.log('ran'); } }; export default commands.up;
-    setTimeout(() => commands[process.env.COMMAND ?? 'up'](), 1500);`,
-  'bound.mjs': `${MAIN} const task = main.bind(null); export default task; await task();`,
-  'failed-before.mjs': `export default ${MAIN} Promise.reject(1).then(main).catch(() => { process.exitCode = 2; });`,
-  'dry-run.mjs': `export default ${MAIN} if (process.argv.includes('--apply')) await main();`,
-  'helper.mjs': 'export default () => 1; setTimeout(() => console.log("ran"), 50);',
   'request-handler.cjs': `module.exports = (_, response) => response.end(); require('http').createServer(module.exports).${LISTEN};`,
+  'factory.cjs': `module.exports = (options) => require('http').createServer();
+    if (require.main === module) setTimeout(() => module.exports({}).${LISTEN}, 50);`,
+  'exits-while-loading.mjs': `export default ${MAIN} await main(); process.exit(0);`,
   'app-listens.mjs': `${APP} app.${LISTEN}; export default app;`,
   'app-listens-later.mjs': `${APP} setTimeout(() => app.${LISTEN}, 50); export default app;`,
 });
@@ -181,42 +158,41 @@ const PROCESS_PROGRAMS = Object.entries({
 });
 
 const FUNCTIONS = Object.entries({
-  'open-timer.mjs': 'export default () => { setInterval(() => {}, 1000); console.log("ran"); };',
+  'open-timer.mjs': 'export default (_) => { setInterval(() => {}, 1000); console.log("ran"); };',
   'closed-server.cjs':
-    'module.exports = () => { require("net").createServer().listen(0).close(); setInterval(() => {}, 1000); console.log("ran"); };',
-  'top-level-timer.mjs': `setInterval(() => {}, 1000); export default ${MAIN}`,
-  'after-await.mjs': `await new Promise((resolve) => setTimeout(resolve, 20)); export default ${MAIN}`,
-  'detected.js': `export default ${MAIN}`,
-  'plain.cjs': `module.exports = ${MAIN}`,
-  'compiled.cjs': `${COMPILED} exports.default = main; ${MAIN}`,
-  'mentions.mjs': `// main()\nconst texts = ['main()', /main()'/, \`\${1} main()\`, { main() {} }]; export default ${MAIN}`,
-  'unused-caller.mjs': `export const again = () => main();\nexport function more() { main(); }\nexport default ${MAIN}`,
-  'recursive.mjs': 'export default function main(_, n = 1) { return n ? main(_, 0) : console.log("ran"); }',
-  'wrapped.mjs': `const define = (task) => task; ${MAIN} export default define(main);`,
-  'wrapped-first.mjs': `const define = (task) => task; ${MAIN} const task = define(main); export default task;`,
-  'local-run.mjs': `export default function main({ args }) { console.log('ran'); }
-    if (process.env.LOCAL) await main({ args: [] });`,
-  'switched-off.mjs': `export default ${MAIN} /* alone */ if (process.env['MODE'] === 'local') { await main(); }`,
-  'unset.mjs': `export default ${MAIN} if (typeof process.env.A !== 'undefined' || process.env.A != null) main();`,
-  'fallback.mjs': `export default ${MAIN} if ((process.env.MODE ?? 'production') === 'development') main();`,
-  'not-local.mjs': `setInterval(() => {}, 1000); export default ${TASK} const isLocal = !Date.now(); if (isLocal) await main();`,
-  'unused-action.mjs': `setInterval(() => {}, 1000); export default ${TASK} const actions = { again: () => main() };`,
-  'never-later.mjs': `export default ${TASK} setTimeout(() => Date.now() || main(), 1200);`,
-  'esbuild-pool.cjs': `var __export = (to, all) => { for (var name in all) Object.defineProperty(to, name, { get: all[name] }); };
-    var __toCommonJS = (from) => ({ __esModule: true, default: from.default });
-    var all = {};
-    __export(all, { default: () => main });
-    module.exports = __toCommonJS(all);
-    var pool = setInterval(() => {}, 1000);
-    ${MAIN}`,
-  'two-parameters.mjs': 'export default function (task, log) { console.log("ran"); }',
-  'same-length.mjs': 'const a = () => console.log("ran"), b = () => [].concat("abcdef"); b(); export default a;',
-  'shared-wrapper.mjs': `const wrap = (work) => () => work(); wrap(() => 1)(); ${MAIN} export default wrap(main);`,
-  'signal-handler.mjs': `export default ${MAIN} process.on('SIGHUP', () => main());`,
-  'loop-variable.mjs': `export default ${MAIN} for (const main of [() => 1]) main();`,
-  'minified.mjs': 'var o=[()=>1].map(t=>t()),t=()=>{console.log("ran")};export{t as default};',
-  'webpack.cjs': `(() => { const all = { default: () => (main) }; ${MAIN} module.exports = all.default(); })();`,
+    'module.exports = (_) => { require("net").createServer().listen(0).close(); setInterval(() => {}, 1000); console.log("ran"); };',
+  'after-await.mjs': `await import('node:os'); export default ${TASK}`,
+  'reads-a-file.mjs': `import { readFile } from 'node:fs/promises'; await readFile(import.meta.filename); export default ${TASK}`,
+  'with-a-package.mjs': `import 'express'; export default ${TASK}`,
+  'detected.js': `export default ${TASK}`,
+  'plain.cjs': `module.exports = ${TASK}`,
+  'compiled.cjs': `${COMPILED} exports.default = main; ${TASK}`,
+  'local-run.mjs': `export default ${TASK} if (process.env.LOCAL) await main({ args: [] });`,
 });
+
+/** Modules that need `run`, each with the reason that the event gives, and with its output. */
+const UNCLEAR = [
+  ['no-parameter.mjs', `export default ${MAIN}`, 'exactly one parameter', ''],
+  ['two-parameters.cjs', 'module.exports = (left, right) => console.log("ran");', 'exactly one parameter', ''],
+  ['calls-itself.mjs', `export default ${TASK} await main({});`, 'has printed something', 'ran\n'],
+  ['guarded.cjs', `module.exports = ${TASK}; if (require.main === module) module.exports();`, 'has printed', 'ran\n'],
+  ['calls-later.mjs', `export default ${TASK} setTimeout(main, 1000);`, 'has started a timer', 'ran\n'],
+  ['exits.mjs', `export default ${TASK} setTimeout(process.exit, 1000);`, 'has started a timer', ''],
+  [
+    'writes.mjs',
+    `import { appendFileSync } from 'node:fs';
+    export default function main(_) { appendFileSync(import.meta.filename + '.runs', '.'); } main();`,
+    'has changed a file',
+    '',
+  ],
+  [
+    'spawns.cjs',
+    `const { execFileSync } = require('child_process'); (module.exports = (_) => execFileSync('/bin/true'))();`,
+    'has started a program',
+    '',
+  ],
+  ['generator.mjs', 'export default function* (context) { console.log("ran"); }', 'is a generator', ''],
+] as const;
 
 async function compare(file: string, isolation: string, env: Env = {}): Promise<void> {
   const runs = await Promise.all([finish(await startTask(file, isolation, env)), finish(startAlone(file, env))]);
@@ -257,35 +233,20 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect(await run(name, source)).toMatchObject({ exitCode: 0, stdout: 'ran\n' });
   });
 
+  test.each(UNCLEAR)('%s fails, and its function is not called', async (name, source, reason, stdout) => {
+    const task = await startTask(writeProgram(name, source), isolation);
+    expect(await finish(task)).toMatchObject({ exitCode: 1, stdout });
+    expect(task.events).toEqual([expect.stringContaining(reason)]);
+    expect(task.events?.[0]).toMatch(/run = "function".*run = "program"/);
+  });
+
   test.each([
-    [
-      `export default ${MAIN} await main();`,
-      /not call the default function main, because the module has called it. Set run = /,
-    ],
-    [
-      `export default ${MAIN} if (process.argv[1] === import.meta.filename) console.log('ran');`,
-      /whether it is the main module/,
-    ],
-    [
-      `export default ${TASK} setInterval(() => Date.now() || main(), 50); console.log('ran');`,
-      /still busy, and may call it itself/,
-    ],
-    [
-      `export default ${TASK} setTimeout(() => process.exit(Date.now() ? 0 : main()), 20); console.log('ran');`,
-      /has ended the process/,
-    ],
-    [
-      `export default ${MAIN} console.log('ran'); process.exit(0);`,
-      /function main, because the module has ended the process/,
-    ],
-    [`export default ${MAIN} await main(); process.exit(0);`, /function main, because the module has called it/],
-    ['export default async function* steps() {} console.log("ran");', /function steps, because it is a generator/],
-    ['export default () => { setTimeout(() => {}, 60_000); console.log("ran"); }', /does not wait for a timer/],
-  ])('a task event says what is skipped or cut short: %s', async (source, event) => {
+    [`export default ${TASK}`, /does not set run, so the node driver calls the default function/],
+    ['export default (_) => { setTimeout(() => {}, 60_000); }', /does not wait for a timer/],
+    [`import net from 'node:net'; net.createServer().${LISTEN}; export default ${TASK}`, /has started a server/],
+  ])('a task event says what the driver has decided: %s', async (source, event) => {
     const task = await startTask(writeProgram('main.mjs', source), isolation);
-    await eventually(() =>
-      expect([task.output('stdout'), task.events]).toEqual(['ran\n', [expect.stringMatching(event)]]),
-    );
+    await eventually(() => expect(task.events).toContainEqual(expect.stringMatching(event)));
   });
 
   test.each([
@@ -298,10 +259,10 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect([await finish(task), task.events]).toEqual([{ exitCode: 0, stdout, stderr: '' }, []]);
   });
 
-  test('with run = "function", an event says that the module has exited first', async () => {
+  test('with run = "function", a module that exits before the call fails', async () => {
     const module = writeProgram('main.cjs', `${MAIN} module.exports = main; process.exit(0);`);
     const task = await startTask(module, isolation, {}, { run: 'function' });
-    expect([await task.exitCode, task.events]).toEqual([0, [expect.stringContaining('has ended the process before')]]);
+    expect([await task.exitCode, task.events]).toEqual([1, [expect.stringContaining('has ended the process before')]]);
   });
 
   test('run = "function" fails without one, and run = "program" still serves an app', async () => {
@@ -317,15 +278,9 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect(await (await eventually(() => fetch(`http://127.0.0.1:${PORT}/`))).text()).toBe('ok');
   });
 
-  test('a function that reads the context runs once if a variable lets the program call it', async () => {
-    const source = `export default function main({ args }) { console.log('ran'); }
-      if (process.env.NODE_ENV !== 'test') main({ args: [] });`;
-    expect(await run('main.mjs', source)).toMatchObject({ exitCode: 0, stdout: 'ran\n' });
-  });
-
   test('a function keeps its exit code and all of its output', async () => {
     const source =
-      'export default () => { for (let i = 0; i < 1000; i++) console.log("x".repeat(999)); process.exitCode = 3; };';
+      'export default (_) => { for (let i = 0; i < 1000; i++) console.log("x".repeat(999)); process.exitCode = 3; };';
     const { exitCode, stdout } = await run('main.mjs', source);
     expect([exitCode, stdout.length]).toEqual([3, 1_000_000]);
   });
@@ -353,11 +308,6 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     ['plain.cjs', 'PORT', `const express = require('express'); ${ROUTES} module.exports = app;`],
     ['compiled.cjs', 'PORT', `${COMPILED} const express = require('express'); ${ROUTES} exports.default = app;`],
     ['conditional.mjs', 'PORT', `${APP} if (process.env.DEV) { app.${LISTEN}; } export default app;`],
-    [
-      'beside-metrics.mjs',
-      'PORT',
-      `import { createServer } from 'node:http'; ${APP} createServer((_, r) => r.end()).${LISTEN}; export default app;`,
-    ],
   ])('the app of %s is served on %s, and finishes its requests when it is stopped', async (name, variable, source) => {
     const port = await freePort();
     const task = await startTask(writeProgram(name, source), isolation, { [variable]: `${port}` });
@@ -366,13 +316,18 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     expect([await response.text(), await task.exitCode]).toEqual(['begun, finished', 0]);
   });
 
-  test('an app behind a server of the program is not served directly', async () => {
-    const port = await freePort();
-    const source = `import { createServer } from 'node:http'; ${APP} export default app;
-      createServer((request, response) => app(request, response)).${LISTEN};`;
-    const task = await startTask(writeProgram('main.mjs', source), isolation, { PORT: `${port}` });
-    await eventually(() => expect(task.output('stdout')).toContain('ready'));
-    await expect(fetch(`http://127.0.0.1:${port}/`)).rejects.toThrow();
+  test('an app beside another server of the program is served', async () => {
+    const PORT = `${await freePort()}`;
+    const source = `import { createServer } from 'node:http'; ${APP} createServer().${LISTEN}; export default app;`;
+    await startTask(writeProgram('main.mjs', source), isolation, { PORT });
+    expect(await (await eventually(() => fetch(`http://127.0.0.1:${PORT}/`))).text()).toBe('ok');
+  });
+
+  test('an app whose database refuses the connection is not served', async () => {
+    const source = `import { connect } from 'node:net'; ${APP} export default app;
+      connect(${await freePort()}, '127.0.0.1', () => app.listen(process.env.PORT)).on('error', console.error);`;
+    const task = await startTask(writeProgram('main.mjs', source), isolation, { PORT: `${await freePort()}` });
+    expect([await task.exitCode, task.events]).toEqual([1, [expect.stringContaining('without serving its app')]]);
   });
 
   test('an app that another module serves later gets its port', async () => {
@@ -390,7 +345,7 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
     [{ NOMAD_PORT_a: '20001', NOMAD_PORT_b: '20002' }, 'several ports: set PORT to one of NOMAD_PORT_'],
     [{ PORT: 'http' }, 'PORT is not a port: "http"'],
   ])('an app fails with %j: %s', async (env, message) => {
-    const result = await run('main.mjs', `${APP} setInterval(() => {}, 1000); export default app;`, env);
+    const result = await run('main.mjs', `${APP} export default app;`, env);
     expect(result).toMatchObject({ exitCode: 1, stderr: expect.stringContaining(message) });
   });
 });

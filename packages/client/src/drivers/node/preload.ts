@@ -2,46 +2,34 @@
 import { readFileSync, rmSync, symlinkSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
-import { inspect } from 'node:util';
+import { inspect, types } from 'node:util';
 import { compileFunction } from 'node:vm';
-import { refusalOf, shouldCall } from './call-decision.js';
-import { CallObserver } from './call-observer.js';
 import {
   callFunction,
   exitAfterOutput,
-  hasServer,
   hasFreePort,
+  hasServer,
   isApp,
   isServed,
   propertyOf,
   serveApp,
+  taskPort,
   watchServers,
+  type App,
   type TaskFunction,
 } from './default-export.js';
 import { checkListening } from './listen-check.js';
 import type { PreloadSettings } from './module-task.js';
 import { NOTE_FILES } from './note-files.js';
-import { analyzeProgram, findExportedFunction, readsContext } from './program-source.js';
+import { hasConnected, listPendingWork, watchConnections, watchOwnWork, whenIdle } from './own-work.js';
 
-/** Every way to export a default leaves one of these in the source. */
-const MAY_EXPORT =
-  /export\s{0,20}default|\bdefault\s{0,20}[,}]|\.exports\s{0,20}=|exports\.default|["'](?:default|exports)["']/;
-/** What Node.js calls the work that a function can leave behind. */
-const PENDING_WORK: readonly (readonly [RegExp, string])[] = [
-  [/^Timeout$/, 'a timer'],
-  [/^ProcessWrap$/, 'a child process'],
-  [/^(?:TCP|Connect|GetAddrInfo)/, 'a connection'],
-  [/^FSReq/, 'a file operation'],
-];
-
-interface Companion {
-  readonly heartbeat: NodeJS.Timeout;
-  readonly observer: CallObserver | undefined;
-  readonly initialEnv: NodeJS.ProcessEnv;
-  /** Listens for the exit of the process until the module has loaded. */
-  readonly onEarlyExit: (code: number) => void;
-}
+/** How long a busy module has to serve its app, before the driver does. It may first want to connect to a database. */
+const SERVE_AFTER_MS = 10_000;
+/** How long a busy module has to start a server, if the task fails without one. */
+const FAIL_AFTER_MS = 30_000;
+const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
@@ -52,54 +40,17 @@ export function takeSettings(): PreloadSettings | undefined {
   return text === undefined ? undefined : (JSON.parse(text) as PreloadSettings);
 }
 
-/** Sends heartbeats, and runs the default export of the module unless the program runs itself. */
+/** Sends heartbeats, and runs the default export of the module as the setting `run` says. */
 export function accompanyProgram(settings: PreloadSettings, beat: () => void): void {
   beat();
   const heartbeat = setInterval(beat, settings.beatMs).unref();
   watchServers();
+  watchConnections();
   checkListening(process.env['STEPPE_LISTEN_ADDRESS'] ?? '', (text) => leaveNote(settings, NOTE_FILES.listen, text));
-  const observer = settings.run === undefined && mayExport(settings.module) ? CallObserver.start() : undefined;
-  const onEarlyExit = (code: number): void => (code === 0 ? noteEarlyExit(settings, observer) : undefined);
-  if (observer !== undefined || settings.run === 'function') process.once('exit', onEarlyExit);
-  const companion = { heartbeat, observer, initialEnv: { ...process.env }, onEarlyExit };
-  // By then, Node.js has begun to load the main module.
-  setImmediate(() => {
-    (settings.run === 'function' ? importAndCall : runDefaultExport)(settings, companion)
-      .catch((error: unknown) => {
-        process.stderr.write(`The default export of the module failed: ${inspect(error)}\n`);
-        exitAfterOutput(1);
-      })
-      .finally(() => observer?.stop());
+  (settings.run === 'function' ? importAndCall : followMainModule)(settings, heartbeat).catch((error: unknown) => {
+    process.stderr.write(`The default export of the module failed: ${inspect(error)}\n`);
+    exitAfterOutput(1);
   });
-}
-
-function mayExport(module: string): boolean {
-  try {
-    return MAY_EXPORT.test(readFileSync(createRequire(module).resolve(module), 'latin1'));
-  } catch {
-    return false;
-  }
-}
-
-/** An ES module that has not finished loading shows no exports, so its source has to do. */
-function noteEarlyExit(settings: PreloadSettings, observer: CallObserver | undefined): void {
-  if (settings.run === 'function') {
-    const text =
-      'The task has run = "function", but its module has ended the process before the default function was called';
-    return leaveNote(settings, NOTE_FILES.call, text);
-  }
-  try {
-    const require = createRequire(settings.module);
-    const file = require.resolve(settings.module);
-    const exported = withoutInterop(require.cache[file]?.exports);
-    const name =
-      isFunction(exported) && !isApp(exported) ? exported.name : findExportedFunction(readFileSync(file, 'utf8'));
-    if (name === undefined) return;
-    const reason = observer?.hasRunByName(file, name) ? 'the module has called it' : 'the module has ended the process';
-    leaveNote(settings, NOTE_FILES.call, refusalOf(name, reason));
-  } catch {
-    // The program has removed its own file.
-  }
 }
 
 /** A CommonJS module is required, because an imported one has no `module.parent`, as if it were the main module. */
@@ -119,59 +70,94 @@ function isScript(source: string): boolean {
   }
 }
 
-async function importAndCall(settings: PreloadSettings, { heartbeat, onEarlyExit }: Companion): Promise<void> {
-  const exported = withoutInterop(await loadAsLibrary(settings.module));
-  process.off('exit', onEarlyExit);
-  if (isApp(exported)) return isServed(exported) ? undefined : serveApp(exported, { mayListen: false });
-  if (isFunction(exported)) return call(exported, settings, { heartbeat, endsTask: true });
-  const problem = 'The task has run = "function", but the default export of its module is not a function';
-  leaveNote(settings, NOTE_FILES.call, problem);
-  return exitAfterOutput(1);
+async function importAndCall(settings: PreloadSettings, heartbeat: NodeJS.Timeout): Promise<void> {
+  await nextTurn();
+  const allowExit = forbidSuccess(
+    settings,
+    'The task has run = "function", but its module has ended the process before the default function was called',
+  );
+  const exported = withoutInterop(await loadAsLibrary(settings.module).finally(allowExit));
+  if (isApp(exported)) return isServed(exported) ? undefined : serveApp(exported);
+  if (!isFunction(exported))
+    return fail(settings, 'The task has run = "function", but the default export of its module is not a function');
+  return call(exported, settings, heartbeat);
 }
 
-async function runDefaultExport(
-  settings: PreloadSettings,
-  { heartbeat, observer, initialEnv, onEarlyExit }: Companion,
-): Promise<void> {
-  const { module, run } = settings;
+async function followMainModule(settings: PreloadSettings, heartbeat: NodeJS.Timeout): Promise<void> {
+  const findOwnWork = settings.run === undefined ? watchOwnWork() : undefined;
+  // By the next turn, Node.js has begun to load the main module.
+  await nextTurn();
   // Node.js itself reports a main module that is missing or throws.
-  const { file = module, exported } = (await awaitMainModule(module).catch(() => undefined)) ?? {};
-  process.off('exit', onEarlyExit);
-  if (!isFunction(exported) || (isApp(exported) ? isServed(exported) : run === 'program')) return;
-  const program = analyzeProgram(readFileSync(file, 'utf8'), exported.name, [initialEnv, process.env]);
-  if (isApp(exported)) {
-    const isUnused = !program.callsExport && !program.passesExport && !program.listensOnExport;
-    const hasOtherServer = hasServer() || program.listensLater;
-    if (!hasOtherServer || (isUnused && hasFreePort())) serveApp(exported, { mayListen: program.passesExport });
-    return;
-  }
-  const note = (text: string): void => leaveNote(settings, NOTE_FILES.call, text);
-  if (!(await shouldCall(exported, { program, observer, note }))) return;
-  observer?.stop();
-  const hasOwnWork = hasServer() || program.listensLater || program.startsWork;
-  await call(exported, settings, { heartbeat, endsTask: readsContext(String(exported)) || !hasOwnWork });
+  const exported = await awaitMainModule(settings.module).catch(() => undefined);
+  const ownWork = findOwnWork?.();
+  if (isApp(exported)) return serveUnlessServed(exported, settings);
+  if (!isFunction(exported) || settings.run === 'program') return undefined;
+  if (ownWork !== undefined) return requireServer(settings, `the module ${ownWork} by itself`);
+  if (exported.length !== 1) return requireServer(settings, 'it does not declare exactly one parameter, the context');
+  leaveNote(settings, NOTE_FILES.call, 'The task does not set run, so the node driver calls the default function');
+  return call(exported, settings, heartbeat);
 }
 
-const isFunction = (value: unknown): value is TaskFunction =>
-  typeof value === 'function' && !/^class\b/.test(String(value));
+/** Only a server shows that a module does its work although its function is not called. Any other module fails. */
+async function requireServer(settings: PreloadSettings, reason: string): Promise<void> {
+  const problem = `The node driver cannot tell whether to call the default function, because ${reason}. ${REMEDY}`;
+  const allowExit = forbidSuccess(settings, problem, hasServer);
+  if (!hasServer()) await whenIdle(FAIL_AFTER_MS);
+  allowExit();
+  if (!hasServer()) return fail(settings, problem);
+  const text = `The node driver does not call the default function, because the module has started a server. ${REMEDY}`;
+  return leaveNote(settings, NOTE_FILES.call, text);
+}
 
-async function call(
-  main: TaskFunction,
-  settings: PreloadSettings,
-  { heartbeat, endsTask }: Pick<Companion, 'heartbeat'> & { readonly endsTask: boolean },
-): Promise<void> {
+async function serveUnlessServed(app: App, settings: PreloadSettings): Promise<void> {
+  // The primary process of `cluster` listens on behalf of its workers, which also counts as a server.
+  const isTakenCareOf = (): boolean => isServed(app) || (hasServer() && !hasFreePort());
+  if (isTakenCareOf()) return undefined;
+  const hasEnded = await whenIdle(typeof taskPort() === 'number' ? SERVE_AFTER_MS : FAIL_AFTER_MS);
+  if (isTakenCareOf() || (hasEnded && Number(process.exitCode ?? 0) !== 0)) return undefined;
+  if (!hasEnded || !hasConnected()) return serveApp(app);
+  const cause =
+    'The module has opened a connection, and has then ended without serving its app, as after a failed start';
+  return fail(settings, `${cause}. Look at its log. If nothing has failed, call app.listen(process.env.PORT)`);
+}
+
+/** A class is a function too, but it cannot be called, and only its `prototype` is read-only. */
+const isFunction = (value: unknown): value is TaskFunction =>
+  typeof value === 'function' && Object.getOwnPropertyDescriptor(value, 'prototype')?.writable !== false;
+
+async function call(main: TaskFunction, settings: PreloadSettings, heartbeat: NodeJS.Timeout): Promise<void> {
+  if (types.isGeneratorFunction(main)) {
+    const remedy = 'Export a function that iterates over it and set run = "function", or set run = "program"';
+    return fail(settings, `The default function is a generator, so a call would do nothing. ${remedy}`);
+  }
   // The function may wait for nothing but its signal.
   heartbeat.ref();
-  const onReturn = (isEnding: boolean): void => {
+  return callFunction(main, (isEnding) => {
     heartbeat.unref();
-    const active = isEnding && settings.run === undefined ? process.getActiveResourcesInfo() : [];
-    const pending = PENDING_WORK.filter(([kind]) => active.some((each) => kind.test(each))).map(([, name]) => name);
+    const pending = isEnding && settings.run === undefined ? listPendingWork() : [];
     if (pending.length === 0) return;
     const remedy = 'Await that work, or set run = "function" if it is not needed';
     const text = `The task ends because its default function has returned, and does not wait for ${pending.join(' or ')}. ${remedy}`;
     leaveNote(settings, NOTE_FILES.end, text);
+  });
+}
+
+/** Turns an exit with the code 0 into a failure, until the returned function is called. */
+function forbidSuccess(settings: PreloadSettings, problem: string, isExcused?: () => boolean): () => void {
+  const onExit = (code: number): void => {
+    if (code !== 0 || isExcused?.() === true) return;
+    leaveNote(settings, NOTE_FILES.call, problem);
+    process.exitCode = 1;
   };
-  await callFunction(main, { endsTask, onReturn });
+  process.once('exit', onExit);
+  return () => void process.off('exit', onExit);
+}
+
+function fail(settings: PreloadSettings, problem: string): void {
+  leaveNote(settings, NOTE_FILES.call, problem);
+  // The program may end by itself before its output has been flushed.
+  process.exitCode = 1;
+  exitAfterOutput(1);
 }
 
 /** Replaces a note of that name which the agent has not read yet. */
@@ -186,12 +172,12 @@ function leaveNote({ root = '.' }: PreloadSettings, name: string, text: string):
 }
 
 /** Waits until the main module has been evaluated, without evaluating it again, and returns its default export. */
-async function awaitMainModule(module: string): Promise<{ readonly file: string; readonly exported: unknown }> {
+async function awaitMainModule(module: string): Promise<unknown> {
   const { main, resolve } = createRequire(module);
   const file = main?.filename ?? resolve(module);
   const value: unknown =
     main === undefined ? propertyOf(await import(pathToFileURL(file).href), 'default') : main.loaded && main.exports;
-  return { file, exported: withoutInterop(value) };
+  return withoutInterop(value);
 }
 
 /** Compilers mark the CommonJS form of an ES module. */

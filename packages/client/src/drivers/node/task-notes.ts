@@ -12,8 +12,7 @@ const MAX_NOTE_LENGTH = 500;
 
 /** Shows the notes of a task's preload as task events. It looks less and less often, and once more when the task ends. */
 export function withNotes<T extends RunningTask | undefined>(running: T, start: TaskStart, clock: Clock): T {
-  if (running === undefined || (start.config['run'] === 'program' && !('STEPPE_LISTEN_ADDRESS' in start.env)))
-    return running;
+  if (running === undefined) return running;
   let timer: Timer;
   const checkAfter = (ms: number): void => {
     timer = clock.setTimer(ms, () => {
