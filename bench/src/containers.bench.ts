@@ -56,7 +56,7 @@ async function start(agent: ComparedAgent, engine: ContainerEngine, id: string, 
   await eventually(WITHIN_MS, async () => {
     // Each question to the engine takes time from what it has to do.
     await pause(REMOVAL_CHECK_MS);
-    if ((await engine.podman('ps', '-aq')) !== '') throw new Error(`${id}: not all containers have been removed`);
+    if ((await engine.run('ps', '-aq')) !== '') throw new Error(`${id}: not all containers have been removed`);
   });
   rmSync(marks, { recursive: true });
   return { ms: Math.max(...runMs) - begunMs, cpuMs: agent.cpuMs() - cpuMs };

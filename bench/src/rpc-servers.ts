@@ -5,9 +5,11 @@ import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import { createServer, type ServerHttp2Stream } from 'node:http2';
 import type { AddressInfo } from 'node:net';
 
-const callers = ['server', 'client'] as const;
-export const Echo = defineRpcMethod<{ readonly text: string }, { readonly text: string }>('Bench.Echo', { callers });
-export const Bulk = defineRpcStream<{ readonly chunks: number }>('Bench.Bulk', { callers, items: 'bytes' });
+/** Requests pass unchecked, as they do in the bare server. */
+const schema = { '~standard': { validate: (value: unknown) => ({ value: value as never }) } };
+const options = { callers: ['server', 'client'], schema } as const;
+export const Echo = defineRpcMethod<{ readonly text: string }, { readonly text: string }>('Bench.Echo', options);
+export const Bulk = defineRpcStream<{ readonly chunks: number }>('Bench.Bulk', { ...options, items: 'bytes' });
 export const CHUNK_BYTES = 64 * 1024;
 const CHUNK = Buffer.alloc(CHUNK_BYTES, 7);
 /** Flow-control settings, which are the same for both servers. */

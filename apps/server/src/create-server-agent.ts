@@ -23,11 +23,11 @@ import { dnsModule, dnsStateModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import type { LoadedExtension } from '@steppe/extension';
 import { gossipModule } from '@steppe/gossip/di';
-import { reverseLinkModule, rpcServerModule, RpcServerOptions } from '@steppe/rpc/di';
+import { reverseLinkModule, rpcServerModule } from '@steppe/rpc/di';
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
 import { SteppeError } from '@steppe/values';
-import { ContainerModule } from 'inversify';
+import type { ContainerModule } from 'inversify';
 
 export interface ServerAgentOptions {
   readonly config: AgentConfig;
@@ -78,11 +78,6 @@ const CLIENT_MODULES = [
   clientRoleModule,
 ];
 
-/** Keeps a server from starting if client agents may call a built-in RPC method that has no schema. */
-const requireSchemasModule = new ContainerModule(({ onActivation }) => {
-  onActivation(RpcServerOptions, (_, options) => ({ ...options, withoutSchema: 'refuse' as const }));
-});
-
 /**
  * Composes an agent with the roles its configuration enables: server, client, or both.
  * @throws AGENT_OPTIONS_INVALID; CONFIG_INVALID naming a setting that is unknown, missing or invalid
@@ -98,7 +93,7 @@ export function createServerAgent(options: ServerAgentOptions | DevAgentOptions)
       'the configuration must enable the server or the client role',
     );
   }
-  const { modules = [], httpListener = true } = options;
+  const { httpListener = true } = options;
   const { host, added } = additionsOf(config, options);
   const builtIn = [
     ...baseModules({ config, host: { ...findBuiltConsole(), ...host }, httpListener }),
@@ -109,9 +104,7 @@ export function createServerAgent(options: ServerAgentOptions | DevAgentOptions)
     dnsModule,
     contractsModule(),
   ];
-  // Unlike extensions, a program's own modules may be older than schemas.
-  const last = modules.length === 0 ? [{ module: requireSchemasModule }] : [];
-  return wireAgent([...builtIn.map((module) => ({ module })), ...added, ...last]);
+  return wireAgent([...builtIn.map((module) => ({ module })), ...added]);
 }
 
 function configOf({ config, dev, settings }: Partial<Record<'config' | 'dev' | 'settings', unknown>>): AgentConfig {

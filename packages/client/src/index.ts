@@ -34,8 +34,6 @@ export type {
   TaskMount,
   TaskOrigin,
   AllocContext,
-  /** @deprecated Use `AllocContext`. */
-  AllocContext as TaskSurroundings,
 } from './drivers/alloc-context.js';
 export type {
   ContainerReadings,
@@ -78,14 +76,8 @@ export type {
   RollingRestartOptions,
   ServicesHealth,
   TaskHookContext,
-  /** @deprecated Use `TaskHookContext`. */
-  TaskHookContext as HookedTask,
   AllocHookContext,
-  /** @deprecated Use `AllocHookContext`. */
-  AllocHookContext as HookedAllocation,
   TaskStartContext,
-  /** @deprecated Use `TaskStartContext`. */
-  TaskStartContext as HookedStart,
   TaskHook,
   Variables,
 } from './hooks/allocation-hook.js';
@@ -105,13 +97,6 @@ export type { AllocationUsage, TaskLoad } from './alloc/allocation-usage.js';
 export type { AllocLink } from './servers/alloc-link.js';
 export type { ConsulApi, TaskApi, TaskApiReply } from './servers/task-api.js';
 export type { VolumeLink } from './servers/volume-link.js';
-export type {
-  AllocReport,
-  AssignedAllocation,
-  /** @deprecated Use `AssignedAllocation`. */
-  AssignedAllocation as ClientAllocation,
-  HeartbeatReply,
-} from '@steppe/domain';
 export type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 export type { CpuLoad } from './host/cpu-load.js';
 export type { FileSystemUsage } from './host/file-systems.js';

@@ -25,7 +25,6 @@ export { readSources } from './load/read-sources.js';
 export type { ConfigSource, ReadSources } from './load/read-sources.js';
 export { diffConfig, reloadedConfig } from './load/diff.js';
 export type { ConfigDiff } from './load/diff.js';
-export type { InterfaceAddress, Interfaces } from '@steppe/values';
 export { machineInterfaces } from './addresses/machine-interfaces.js';
 export { resolveAddresses } from './addresses/resolve-addresses.js';
 
@@ -34,7 +33,6 @@ export { opensslCiphers } from './validate/cipher-suites.js';
 export { AGENT_FLAGS, CLIENT_AGENT_FLAGS, parseAgentFlags } from './flags/agent-flags.js';
 export type { AgentFlags } from './flags/agent-flags.js';
 export { parseGoFlags } from '@steppe/values';
-export type { FlagKind, FlagSpec, FlagTable, FlagValues, ParsedFlags } from '@steppe/values';
 
 export { encodeAgentConfig } from './wire/encode-agent-config.js';
 export type { VersionWire } from './wire/encode-agent-config.js';

@@ -2,47 +2,11 @@
  * Data types and pure rules of the cluster. No I/O and no clock, so it is easy to use in scripts.
  * @packageDocumentation
  */
-export {
-  cleanText,
-  compareBytes,
-  compilePattern,
-  decodeAsciiText,
-  decodeText,
-  decodeTextStream,
-  errorMessage,
-  formatGoDuration,
-  formatRfc3339,
-  goQuote,
-  isSteppeError,
-  isUrl,
-  msToNanoseconds,
-  nanosecondsToMs,
-  parseGoBool,
-  parseGoDuration,
-  parseGoInt,
-  parseRfc3339,
-  patternOrProblem,
-  Secret,
-  shareClass,
-  shorten,
-  shortenQuoted,
-  SteppeError,
-  URL_NOT_READ,
-  ZERO_TIME_NS,
-} from '@steppe/values';
-export type { CompiledPattern, ErrorDetail, TextPattern } from '@steppe/values';
-export { isJsonDocument, parseHcl1 as parseHcl, syntaxError as hclSyntaxError } from '@steppe/hcl';
-export type {
-  Hcl1Entry as HclEntry,
-  Hcl1Object as HclObject,
-  Hcl1SyntaxDetail as HclSyntaxDetail,
-  Hcl1Value as HclValue,
-  JsonDocumentOptions,
-  Position,
-} from '@steppe/hcl';
+export { msToNanoseconds, nanosecondsToMs, Secret, SteppeError } from '@steppe/values';
+export { parseHcl1 as parseHcl } from '@steppe/hcl';
 export type { DomainError, DomainErrorDetail } from './errors/errors.js';
 
-export { escapeHtml, REDACTED } from '@steppe/values/internal';
+export { REDACTED } from '@steppe/values/internal';
 export { parseByteSize } from './values/byte-size.js';
 export { isSecretName, redactUrlCredentials } from './values/redaction.js';
 export { isUuid } from './values/uuid.js';
@@ -164,7 +128,7 @@ export { SCALING_EVENT_WIRE } from './job/scaling-event.js';
 export type { ScalingEvent } from './job/scaling-event.js';
 export { isLaunchedOnly, PERIODIC_WIRE } from './job/launches.js';
 export { ignoredKeys } from './job/ignored-keys.js';
-export { csiWarnings, unsupportedParts } from './job/unsupported-parts.js';
+export { unsupportedParts } from './job/unsupported-parts.js';
 export { jobStatus } from './job/job-status.js';
 export { fillJob } from './job/document/fill-job.js';
 export type { DocumentBlock, DocumentValue, JobDocument } from './job/document/job-document.js';
@@ -203,10 +167,7 @@ export { jobProblems } from './job/checks/job-problems.js';
 export type { JobLimits } from './job/checks/job-problems.js';
 export { changeProblem } from './job/checks/changes.js';
 export { problemText } from './job/checks/problem-text.js';
-export type {
-  /** @deprecated Use `JobContext`. */
-  JobContext as JobSurroundings,
-} from './job/checks/job-context.js';
+export type {} from './job/checks/job-context.js';
 export { jobWarnings, warningText } from './job/checks/warnings.js';
 export type { JobWarningOptions } from './job/checks/warnings.js';
 export { encodeLaunch, nextLaunch } from './job/cron/next-launch.js';
@@ -262,8 +223,6 @@ export { parseNodePoolHcl } from './node/parse-node-pool-hcl.js';
 export { SCHEDULER_TYPES, isSchedulerType } from './scheduling/scheduler-types.js';
 export type { SchedulerType } from './scheduling/scheduler-types.js';
 
-export { encodeJson, JsonSnapshot } from '@steppe/values';
-export type { JsonEncodeOptions } from '@steppe/values';
 export { encodeNodeResources } from './wire/node-resources.js';
 export { encodeNode, encodeNodeStub } from './wire/node.js';
 export { encodeAllocation } from './wire/allocation.js';

@@ -13,26 +13,16 @@ export type { GossipPoolDeps, GossipPoolOptions } from './membership/gossip-pool
 export type { Resolver } from './membership/resolver.js';
 export type {
   KeyOperations,
-  /** @deprecated Use `KeyOperations`. */
-  KeyOperations as KeyringManager,
   KeyringReply,
 } from './keyring/key-operations.js';
 export { serverTags } from './server/server-tags.js';
 export type { ServerTagsInput } from './server/server-tags.js';
 export { parseServerMember, refuseNonServer } from './server/server-member.js';
 export type { ServerMember } from './server/server-member.js';
-export {
-  RetryJoiner,
-  /** @deprecated Use `RetryJoiner`. */
-  RetryJoiner as JoinKeeper,
-} from './membership/retry-joiner.js';
+export { RetryJoiner } from './membership/retry-joiner.js';
 export type {
   RetryJoinerDeps,
-  /** @deprecated Use `RetryJoinerDeps`. */
-  RetryJoinerDeps as JoinKeeperDeps,
   RetryJoinerOptions,
-  /** @deprecated Use `RetryJoinerOptions`. */
-  RetryJoinerOptions as JoinKeeperOptions,
 } from './membership/retry-joiner.js';
 export type { GossipError, GossipErrorDetail } from './errors.js';
 export { GOSSIP_METRICS } from './metrics.js';
@@ -47,18 +37,10 @@ export type { SuspicionOutcome, SuspicionRecord } from './memberlist/suspicion.j
 export { NetTransport } from './transport/net-transport.js';
 export type { NetTransportDeps, NetTransportOptions } from './transport/net-transport.js';
 export type { GossipAddress, GossipStream, Transport, TransportHandlers } from './transport/transport.js';
-export {
-  LocalKeyring,
-  /** @deprecated Use `LocalKeyring`. */
-  LocalKeyring as KeyRing,
-} from './keyring/local-keyring.js';
+export { LocalKeyring } from './keyring/local-keyring.js';
 export type {
   KeyChangeResult,
-  /** @deprecated Use `KeyChangeResult`. */
-  KeyChangeResult as KeyRingChange,
   LocalKeyringDeps,
-  /** @deprecated Use `LocalKeyringDeps`. */
-  LocalKeyringDeps as KeyRingDeps,
 } from './keyring/local-keyring.js';
 export { PacketCodec } from './wire/packet-codec.js';
 export type { DecodedPacket } from './wire/packet-codec.js';
@@ -86,8 +68,6 @@ export type { Query, QueryAnswer, QuerySummary } from './serf/query-collector.js
 export type { QueryFilter } from './wire/serf-message.js';
 export {
   KeyQueries,
-  /** @deprecated Use `KeyQueries`. */
-  KeyQueries as KeyManager,
   ROTATION_PHASES,
 } from './serf/key-queries.js';
 export type { KeyOperationOptions, PoolKeyReply, RotationOptions, RotationPhase } from './serf/key-queries.js';

@@ -11,9 +11,7 @@ export { AclTokens, withRoleNames } from './acl/acl-tokens.js';
 export { FreshTokenResolver } from './acl/fresh-token-resolver.js';
 export { OneTimeTokens } from './acl/one-time-tokens.js';
 export { ownPolicyNames, ownRoleIds } from './acl/own-rights.js';
-export { RpcAclRemote, EventFilter } from '@steppe/region-client';
 export { StateAclSource } from './acl/state-acl-source.js';
-export { asKeptToday, LeaderLink, NodeWork, StateRegionStore } from './deprecated-names.js';
 export { latestDeployment } from './deployments/deployment-rows.js';
 export { DeploymentService } from './deployments/deployment-service.js';
 export { Deployments } from './deployments/deployments.js';
@@ -31,7 +29,7 @@ export { AllocationStops } from './jobs/allocation-stops.js';
 export { EvaluationDeletes, MAX_DELETED } from './jobs/evaluation-deletes.js';
 export { ForcedGc } from './jobs/forced-gc.js';
 export { JobRegistry } from './jobs/job-registry.js';
-export type { JobWrite, ScaleOptions } from './jobs/job-registry.js';
+export type { JobWrite } from './jobs/job-registry.js';
 export type { JobSettings } from './jobs/job-settings.js';
 export { groupSummaries, jobSummary } from './jobs/job-summary.js';
 export type { GroupSummary } from './jobs/job-summary.js';
@@ -54,14 +52,6 @@ export { awaitLeader } from './leadership/leader-wait.js';
 export { REGION_METRICS } from './metrics.js';
 export { AllocReports } from './nodes/alloc-reports.js';
 export { NodeAllocations } from './nodes/node-allocations.js';
-export type {
-  AllocationIndexes,
-  AllocReport,
-  AssignedAllocation,
-  HeartbeatReply,
-  IdentityQuery,
-  NodeCredentials,
-} from '@steppe/domain';
 export { NodeAvailability } from './nodes/node-availability.js';
 export type { DrainRequest, NodeChange } from './nodes/node-availability.js';
 export { NodeDrainer } from './nodes/node-drainer.js';

@@ -14,6 +14,7 @@ import type { RpcAuthentication, RpcIdentity } from './handshake/peer-identity.j
 import { rpcEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';
+import { anyRequest } from './testing/any-request.js';
 import {
   addressOf,
   CLIENT,
@@ -28,6 +29,7 @@ import {
 
 const Who = defineRpcMethod<null, { role: string; authentication: RpcAuthentication }>('Test.Who', {
   callers: ['server', 'client'],
+  schema: anyRequest,
 });
 const endpoints = [rpcEndpoint(Who, async (_, { peer: { role, authentication } }) => ({ role, authentication }))];
 

@@ -8,8 +8,9 @@ import type { RpcSecurity } from './handshake/security.js';
 import { rpcEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod } from './method/rpc-method.js';
 import { addressOf, CLIENT, KEY_A, KEY_B, SERVER, TestAgents, until } from './testing/test-agents.js';
+import { anyRequest } from './testing/any-request.js';
 
-const Role = defineRpcMethod<null, string>('Test.Role', { callers: ['server', 'client'] });
+const Role = defineRpcMethod<null, string>('Test.Role', { callers: ['server', 'client'], schema: anyRequest });
 const endpoints = [rpcEndpoint(Role, async (_, { peer }) => peer.role)];
 
 const clusterKeys = (...keys: readonly Secret[]): RpcSecurity => ({ clusterKeys: () => keys });

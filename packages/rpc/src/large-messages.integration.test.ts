@@ -7,10 +7,11 @@ import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 import type { RpcCaller } from './session/call-session.js';
 import { addressOf, CLIENT, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { encodeTextFrame, FrameKind } from './wire/frame.js';
+import { anyRequest } from './testing/any-request.js';
 
 const MIB = 2 ** 20;
 const LARGE = Buffer.alloc(16 * MIB);
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Echo = defineRpcMethod<string, string>('Test.Echo', anyone);
 const Download = defineRpcStream<number>('Test.Download', { ...anyone, items: 'bytes' });
 const Upload = defineRpcStream<'read' | 'stall', number>('Test.Upload', { ...anyone, takesBody: true });

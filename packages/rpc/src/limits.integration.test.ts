@@ -10,9 +10,10 @@ import { LISTENER_LIMITS } from './server/listener-limits.js';
 import type { RpcServer } from './server/rpc-server.js';
 import { addressOf, CLIENT, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { encodeFrameHeader, FrameKind } from './wire/frame.js';
+import { anyRequest } from './testing/any-request.js';
 
 const MIB = 2 ** 20;
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Text = defineRpcMethod<number, string>('Test.Text', anyone);
 const Hang = defineRpcMethod<string, unknown>('Test.Hang', anyone);
 const Items = defineRpcStream<number, string>('Test.Items', anyone);
@@ -154,7 +155,7 @@ test('calls that are answered or refused give back what they held', async () => 
   const client = agents.client({ clock });
   for (let n = 0; n < 50; n += 1) {
     await client.call(address, Text, 50_000);
-    await client.call(address, defineRpcMethod('Test.Unknown', anyone), null).catch(() => undefined);
+    await client.call(address, defineRpcMethod<null, null>('Test.Unknown', anyone), null).catch(() => undefined);
   }
   expect(evictions()).toBe(0);
 });
@@ -166,7 +167,9 @@ test('refused peers and calls are all counted, and logged at a limited rate', as
     const stranger = dial(server);
     stranger.write('this is another protocol');
     await closed(stranger);
-    await client.call(addressOf(server), defineRpcMethod(`Test.Unknown${n}`, anyone), null).catch(() => undefined);
+    await client
+      .call(addressOf(server), defineRpcMethod<null, null>(`Test.Unknown${n}`, anyone), null)
+      .catch(() => undefined);
   }
   expect([agents.count(RPC_METRICS.peerRefused), agents.count(RPC_METRICS.received, { method: 'unknown' })]).toEqual([
     120, 120,

@@ -12,8 +12,9 @@ import { CallMeter } from './session/call-meter.js';
 import { openCallingSession, STREAM_WINDOW_BYTES } from './session/session-settings.js';
 import { addressOf, CLIENT, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
+import { anyRequest } from './testing/any-request.js';
 
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Count = defineRpcStream<{ from: string }, string | number>('Test.Count', { ...anyone, takesBody: true });
 const Refuse = defineRpcStream<null, null>('Test.Refuse', { ...anyone, takesBody: true });
 const Ignore = defineRpcStream<null, string>('Test.Ignore', { ...anyone, takesBody: true });

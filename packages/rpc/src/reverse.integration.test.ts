@@ -5,9 +5,10 @@ import { RPC_METRICS } from './metrics.js';
 import type { ReverseSessionChange } from './server/reverse-sessions.js';
 import { addressOf, CLIENT, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { eventually, SimClock } from '@steppe/testing';
+import { anyRequest } from './testing/any-request.js';
 
 const Name = defineRpcMethod<null, string>('Agent.Name', { callers: ['server'] });
-const ForClients = defineRpcMethod<null, string>('Agent.ForClients', { callers: ['client'] });
+const ForClients = defineRpcMethod<null, string>('Agent.ForClients', { callers: ['client'], schema: anyRequest });
 const Logs = defineRpcStream<{ from: number }, number>('Agent.Logs', { callers: ['server'] });
 const Follow = defineRpcStream<null, number>('Agent.Follow', { callers: ['server'] });
 

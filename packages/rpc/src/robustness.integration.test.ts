@@ -10,8 +10,9 @@ import { openServingSession } from './session/session-settings.js';
 import { addressOf, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { anyRequest } from './testing/any-request.js';
 
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Ping = defineRpcMethod<null, string>('Test.Ping', anyone);
 const Hang = defineRpcMethod<null, null>('Test.Hang', anyone);
 const Forever = defineRpcMethod<null, null>('Test.Forever', anyone);

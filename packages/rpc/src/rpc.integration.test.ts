@@ -10,8 +10,9 @@ import { RPC_METRICS } from './metrics.js';
 import type { RpcServer } from './server/rpc-server.js';
 import { addressOf, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
+import { anyRequest } from './testing/any-request.js';
 
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Echo = defineRpcMethod<{ text: string }, { text: string }>('Test.Echo', anyone);
 const WhoAmI = defineRpcMethod<null, { role: string; region: string; id: string }>('Test.WhoAmI', anyone);
 const Fail = defineRpcMethod<{ how: string }, null>('Test.Fail', anyone);

@@ -8,8 +8,9 @@ import { RPC_METRICS } from './metrics.js';
 import { STREAM_WINDOW_BYTES } from './session/session-settings.js';
 import { addressOf, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
+import { anyRequest } from './testing/any-request.js';
 
-const anyone = { callers: ['server', 'client'] } as const;
+const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Count = defineRpcStream<{ to: number }, { n: number }>('Test.Count', anyone);
 const Follow = defineRpcStream<null, number>('Test.Follow', anyone);
 const Bytes = defineRpcStream<{ chunks: number; chunkBytes: number }>('Test.Bytes', { ...anyone, items: 'bytes' });

@@ -3,10 +3,11 @@ import { rpcEndpoint, rpcStreamEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod, defineRpcStream } from './method/rpc-method.js';
 import { RPC_METRICS } from './metrics.js';
 import { addressOf, TestAgents, until } from './testing/test-agents.js';
+import { anyRequest } from './testing/any-request.js';
 
 const callers = ['server', 'client'] as const;
-const Echo = defineRpcMethod<number, number>('Test.Echo', { callers });
-const Count = defineRpcStream<null, number>('Test.Count', { callers });
+const Echo = defineRpcMethod<number, number>('Test.Echo', { callers, schema: anyRequest });
+const Count = defineRpcStream<null, number>('Test.Count', { callers, schema: anyRequest });
 
 /** Stream ids are odd, so a session is exhausted after ten calls. */
 const lastStreamId = 19;

@@ -5,20 +5,13 @@
 export { sleep } from './clock/clock.js';
 export type { Clock, Timer } from './clock/clock.js';
 export { SystemClock } from './clock/system-clock.js';
-export {
-  TimeSlicer,
-  /** @deprecated Use `TimeSlicer`. */
-  TimeSlicer as Turns,
-} from './clock/time-slicer.js';
+export { TimeSlicer } from './clock/time-slicer.js';
 
 export { Backoff } from './waiting/backoff.js';
 export type { BackoffOptions } from './waiting/backoff.js';
 export { Deferred } from './waiting/deferred.js';
 export { Gate } from './waiting/gate.js';
-export {
-  /** @deprecated Use `WakeableSleep`. */
-  WakeableSleep as Pause,
-} from './waiting/wakeable-sleep.js';
+export {} from './waiting/wakeable-sleep.js';
 
 export { SystemRandom } from './random/random.js';
 export type { Random } from './random/random.js';

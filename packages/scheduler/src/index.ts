@@ -25,10 +25,7 @@ export type {
   PlanRejectionTrackerDeps,
   PlanRejectionTrackerOptions,
 } from './plan/plan-rejection-tracker.js';
-export {
-  /** @deprecated Use `preemptionWrites`. */
-  preemptionWrites as evictionWrites,
-} from './plan/preemption-writes.js';
+export {} from './plan/preemption-writes.js';
 export { newlyPlaced, planWrites } from './plan/plan-writes.js';
 
 export { ConditionCache, meets } from './feasibility/condition.js';
@@ -72,7 +69,7 @@ export type { RegionSchedulingDeps } from './leader/region-scheduling.js';
 export type { EvalWriter, SchedulingStore } from './leader/scheduling-store.js';
 export { WorkerRequestHandler } from './leader/worker-request-handler.js';
 export type { WorkerRequestHandlerDeps } from './leader/worker-request-handler.js';
-export { EvalFeed /** @deprecated Use `obsoletedBy`. */, obsoletedBy as pointlessAfter } from './leader/eval-feed.js';
+export { EvalFeed } from './leader/eval-feed.js';
 export { SchedulingLeader } from './leader/scheduling-leader.js';
 export type { SchedulingLeaderDeps } from './leader/scheduling-leader.js';
 
@@ -93,8 +90,6 @@ export type {
   WorkerPoolDeps,
   WorkerPoolOptions,
 } from './worker/worker-pool.js';
-export { EvalEntrance, SchedulingEntrance } from './deprecated-names.js';
-export type { RegionStore, SchedulingEntranceDeps, SchedulingLink } from './deprecated-names.js';
 export { planOutdated } from './errors.js';
 export type { SchedulerError, SchedulerErrorDetail } from './errors.js';
 export { SCHEDULER_METRICS } from './metrics.js';

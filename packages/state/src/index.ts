@@ -59,8 +59,6 @@ export { SIGNING_KEYS } from './tables/signing-keys.js';
 export type { SigningKey } from './tables/signing-keys.js';
 export type {
   EngineFault,
-  /** @deprecated Use `EngineFault`. */
-  EngineFault as EngineTrouble,
   EngineLimits,
   EngineSink,
   StateEngine,

@@ -10,11 +10,7 @@ export type { MissingKey, RenderOptions } from './evaluation/evaluator.js';
 export { isTemplateError } from './syntax/template-error.js';
 export type { TemplateError, TemplateErrorDetail } from './syntax/template-error.js';
 export { isTaskFunction, taskFunctions } from './functions/task-functions.js';
-export type {
-  TemplateContext,
-  /** @deprecated Use `TemplateContext`. */
-  TemplateContext as Surroundings,
-} from './functions/template-context.js';
+export type { TemplateContext } from './functions/template-context.js';
 export { parseEnvFile } from './env-file/parse-env-file.js';
 export type { CaRequest } from './data/ca-request.js';
 export type { CatalogRequest } from './data/catalog-request.js';

@@ -82,11 +82,6 @@ export class ContainerEngine {
     return stdout.trim();
   }
 
-  /** The earlier name of {@link ContainerEngine.run}. */
-  podman(...args: readonly string[]): Promise<string> {
-    return this.run(...args);
-  }
-
   /** Starts the service. Containers do not depend on it. */
   async serve(): Promise<void> {
     const service = this.#program.serve();

@@ -113,7 +113,7 @@ test('no reply or log line contains a secret of the configuration, the environme
 test('shows no secret of a configuration that contains all of them', async () => {
   const files = { ...diskFiles, isFolder: () => false, readFile: () => CONFIGURATION };
   const { encodeAgentConfig } = await import('@steppe/config');
-  const { encodeJson } = await import('@steppe/domain');
+  const { encodeJson } = await import('@steppe/values');
   const { config } = loadAgentConfig(
     { flags: { dev: true, config: ['secrets.hcl'] }, environment: {} },
     { files, interfaces: () => [], cpuCount: 1 },

@@ -8,6 +8,7 @@ import { Secret } from '@steppe/values';
 import { createHash, randomBytes, randomUUID } from 'node:crypto';
 import { PassThrough } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
+import * as v from 'valibot';
 import { madeUpNode } from '../e2e/made-up-node.js';
 import { SPEC_TOKENS, startServerAgent, type TestAgent } from '../kit/test-agent.js';
 import { NORTH, rpcSecurity, startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
@@ -16,7 +17,7 @@ import { readRecords } from './snapshot-text.js';
 
 const NodeRegister = defineRpcMethod<{ readonly node: NodeRegistration; readonly secretId: string }, unknown>(
   'Node.Register',
-  { callers: ['client'] },
+  { callers: ['client'], schema: v.any() },
 );
 
 /** Registers a node without an agent. */

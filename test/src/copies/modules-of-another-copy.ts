@@ -3,7 +3,7 @@
 import { apiError, defineRoute, json, nodeHost, type Agent } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
-import { encodeJson, JsonSnapshot, Secret } from '@steppe/domain';
+import { encodeJson, JsonSnapshot, Secret } from '@steppe/values';
 import { LogSink } from '@steppe/log-stream/di';
 import { NODES } from '@steppe/state';
 import { StateStore } from '@steppe/state/di';

@@ -64,7 +64,7 @@ function suite(engine: ContainerEngine): void {
 
   /** Allocations of all containers, also of those that have ended. */
   const containers = async (): Promise<readonly string[]> =>
-    (await engine.podman('ps', '-a', '--format', '{{.Names}} {{.Status}}'))
+    (await engine.run('ps', '-a', '--format', '{{.Names}} {{.Status}}'))
       .split('\n')
       .filter((line) => line !== '')
       .map((line) => line.replace('main-', '').replace(/ Up .*/, ' running'))
@@ -98,7 +98,7 @@ function suite(engine: ContainerEngine): void {
 
   /** Ends a container without the help of its engine. */
   const endContainer = async (id: string): Promise<void> => {
-    process.kill(Number(await engine.podman('inspect', '--format', '{{.State.Pid}}', `main-${id}`)), 'SIGKILL');
+    process.kill(Number(await engine.run('inspect', '--format', '{{.State.Pid}}', `main-${id}`)), 'SIGKILL');
   };
 
   beforeAll(async () => {

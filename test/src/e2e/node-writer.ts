@@ -5,6 +5,7 @@ import { RegisterHistory } from '@steppe/testing';
 import { errorMessage, isSteppeError, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { setTimeout as pause } from 'node:timers/promises';
+import * as v from 'valibot';
 import { CLUSTER_KEY } from '../kit/agent-config.js';
 import { get } from '../kit/requests.js';
 import { madeUpNode } from './made-up-node.js';
@@ -12,7 +13,7 @@ import { madeUpNode } from './made-up-node.js';
 const NodeRegister = defineRpcMethod<
   { readonly node: NodeRegistration; readonly secretId: string },
   { readonly index: number }
->('Node.Register', { callers: ['server', 'client'] });
+>('Node.Register', { callers: ['server', 'client'], schema: v.any() });
 
 /** Time limit for one registration, in milliseconds. */
 const WRITE_DEADLINE_MS = 60_000;

@@ -193,7 +193,7 @@ export class RegionApi {
     return this.#jobs.scale(key, {
       group: String((body['Target'] as Row | undefined)?.['Group']),
       count: body['Count'] as number | undefined,
-      told: { error: body['Error'] === true, message: stringOrEmpty(body['Message']), meta: {} },
+      event: { error: body['Error'] === true, message: stringOrEmpty(body['Message']), meta: {} },
       enforceIndex: undefined,
       isManagement: true,
     });

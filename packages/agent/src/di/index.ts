@@ -25,11 +25,3 @@ export { hostModule } from './host-module.js';
 export { ClusterView, EventSource, SearchContext, ServerHost as AgentHost } from '@steppe/region-api/di';
 export { contractsModule } from '@steppe/region-api/contracts';
 export { serverRoleModule } from '@steppe/server-role';
-export {
-  aclRoutesModule,
-  aclServerModule,
-  jobsServerModule,
-  roleRoutesModule,
-  schedulingModule,
-  schedulingRoutesModule,
-} from './deprecated-modules.js';

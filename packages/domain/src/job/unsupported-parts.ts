@@ -89,6 +89,3 @@ export function unsupportedParts(job: Job): string {
     ? ''
     : `The job is stored in full, but uses features that Steppe does not support yet. ${effects.join(' ')}`;
 }
-
-/** @deprecated Always empty, because CSI is supported. */
-export const csiWarnings = (_job: Job): readonly string[] => [];

@@ -7,6 +7,4 @@ export interface KnownServer {
   readonly status: 'alive' | 'left' | 'failed';
   /** `host:port` of the supervisor of its etcd member; absent if it runs none. */
   readonly supervisorAddress?: string;
-  /** @deprecated Use `supervisorAddress`. */
-  readonly keeperAddress?: string;
 }

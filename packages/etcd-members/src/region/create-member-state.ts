@@ -30,8 +30,6 @@ export interface MemberStateOptions extends Omit<LocalMemberOptions, 'serverId' 
   readonly historyMs: number;
   /** Nomad's `raft_multiplier`: scales etcd's heartbeat interval and election timeout, and the lease TTL. 1 is the fastest. */
   readonly slowness: number;
-  /** @deprecated Use `supervisorProgram`. */
-  readonly keeperProgram?: string;
 }
 
 export interface MemberStateSources {
@@ -65,8 +63,7 @@ export function createMemberState(
 ): ServerState {
   const { clock, logger } = deps;
   const { prefix, historyMs, quotaBytes, slowness: raftMultiplier, singleFolder, staysInEtcd } = options;
-  const supervisorProgram = options.supervisorProgram ?? options.keeperProgram;
-  const servers = (): readonly KnownServer[] => sources.servers().map(withSupervisorAddress);
+  const servers = (): readonly KnownServer[] => sources.servers();
   const { serverId, bootstrapExpect } = server;
   const single = new SingleServerState(singleFolder, deps);
   let hasEarlierState: Promise<boolean> | undefined;
@@ -83,7 +80,6 @@ export function createMemberState(
   const member: LocalMember = new LocalMember(
     {
       ...options,
-      ...(supervisorProgram === undefined ? {} : { supervisorProgram }),
       serverId,
       expect: bootstrapExpect,
       raftMultiplier,
@@ -174,10 +170,6 @@ export function createMemberState(
   );
   return { engine, leadership, peers: new PeersOrSelf(changes, () => isSingle, serverId) };
 }
-
-/** Accepts the deprecated name of the address. */
-const withSupervisorAddress = ({ keeperAddress, ...server }: KnownServer): KnownServer =>
-  keeperAddress === undefined ? server : { supervisorAddress: keeperAddress, ...server };
 
 /** The members of the etcd cluster, or only this server while it uses LMDB. */
 class PeersOrSelf implements StoragePeers {

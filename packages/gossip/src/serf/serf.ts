@@ -240,11 +240,6 @@ export class Serf {
     return this.#parts.keyQueries;
   }
 
-  /** @deprecated Use `keyQueries`. */
-  get keyManager(): KeyQueries {
-    return this.keyQueries;
-  }
-
   /** This member's network coordinate; `undefined` if coordinates are off. */
   coordinate(): Coordinate | undefined {
     return this.#parts.coordinates?.own;

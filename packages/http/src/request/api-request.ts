@@ -162,11 +162,6 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
     return this.#access.demand(requirement);
   }
 
-  /** @deprecated Use `authorize`. */
-  demand(requirement: Requirement): Promise<void> {
-    return this.authorize(requirement);
-  }
-
   /** Reads the complete body. The first call may change the limit of 1 MiB. @throws BODY_TOO_LARGE, BODY_TOO_SLOW, BODIES_FULL */
   body(limits?: BodyLimits): Promise<Buffer> {
     return this.#call.body(limits);

@@ -126,12 +126,12 @@ describe('failures', () => {
     const { state, clock, random, logger } = region;
     const store = new StateBackedDeploymentStore({ trackedVersions: 6 }, { state, clock, random });
     const next = new DeploymentWatcher({}, { store, clock, logger });
-    next.gain();
+    next.start();
     await region.settle(59_000);
     expect(deployment(id)?.status).toBe('running');
     await region.settle(1_010);
     expect(statusOf(id)).toEqual(['failed', DEPLOYMENT_TEXTS.progressDeadline]);
-    next.lose();
+    next.stop();
   });
 
   test('not while a newer version is about to replace it', async () => {

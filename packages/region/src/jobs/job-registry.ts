@@ -82,11 +82,6 @@ interface ScaleRequest extends JobAuthor {
   readonly enforceIndex: number | undefined;
 }
 
-/** @deprecated Use {@link ScaleRequest}. */
-export interface ScaleOptions extends Omit<ScaleRequest, 'event'> {
-  readonly told: ScaleRequest['event'];
-}
-
 export interface RevertOptions extends JobAuthor {
   readonly version: number;
   /** The current version that the job must have. */
@@ -225,9 +220,8 @@ export class JobRegistry {
    * Changes the count of a group, or only records a scaling event if there is no new count.
    * @throws JOB_NOT_FOUND, JOB_REQUEST_INVALID, and as `register`
    */
-  scale(key: JobKey, options: ScaleRequest | ScaleOptions): Promise<JobWrite> {
-    const { group: name, count } = options;
-    const details = 'told' in options ? options.told : options.event;
+  scale(key: JobKey, options: ScaleRequest): Promise<JobWrite> {
+    const { group: name, count, event: details } = options;
     return this.#writeReviewed(options, (tx, stamp, review) => {
       requireRegistration(tx, options);
       const existing = requireJob(tx, key);

@@ -156,11 +156,6 @@ export class StateReads {
     await awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS, signal: options.signal });
   }
 
-  /** @deprecated Use `requireLeader`. */
-  demandLeader(options: ReadOptions): Promise<void> {
-    return this.requireLeader(options);
-  }
-
   #mayRead({ stale }: ReadOptions): boolean {
     return stale || this.#deps.leadership.leader() !== undefined;
   }

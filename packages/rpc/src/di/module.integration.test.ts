@@ -27,8 +27,9 @@ import {
   rpcServerModule,
   RpcServerOptions,
 } from './index.js';
+import { anyRequest } from '../testing/any-request.js';
 
-const Ping = defineRpcMethod<null, string>('Test.Ping', { callers: ['server', 'client'] });
+const Ping = defineRpcMethod<null, string>('Test.Ping', { callers: ['server', 'client'], schema: anyRequest });
 const pings = (answer: string) => ({ endpoints: [rpcEndpoint(Ping, async () => answer)] });
 const options = { signal: new AbortController().signal };
 

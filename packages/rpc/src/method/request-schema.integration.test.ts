@@ -51,6 +51,7 @@ test('a listener can refuse or report methods that clients may call without a sc
   const unchecked = [
     ...endpoints,
     rpcEndpoint(defineRpcMethod<null, null>('Test.Trusted', { callers: ['server'] }), async () => null),
+    // @ts-expect-error -- code without types can leave the schema out
     rpcEndpoint(defineRpcMethod<null, null>('Test.Open', { callers: ['server', 'client'] }), async () => null),
   ];
   await expect(agents.server(unchecked, { withoutSchema: 'refuse' })).rejects.toThrow(/requests: Test.Open$/);

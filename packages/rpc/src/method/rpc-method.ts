@@ -59,8 +59,6 @@ export function defineRpcMethod<Request, Reply>(
   name: string,
   options: TrustedInput<Request>,
 ): RpcMethod<Request, Reply>;
-/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
-export function defineRpcMethod<Request, Reply>(name: string, options: RpcMethodOptions): RpcMethod<Request, Reply>;
 export function defineRpcMethod(name: string, { callers, schema }: AnyOptions): RpcMethod<unknown, unknown> {
   return Object.freeze({ kind: 'unary', name, callers, ...(schema && { schema }) });
 }
@@ -73,16 +71,6 @@ export function defineRpcStream<Request>(
 export function defineRpcStream<Request, Item>(
   name: string,
   options: TrustedInput<Request> & StreamOptions<'json'>,
-): RpcStream<Request, Item>;
-/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
-export function defineRpcStream<Request>(
-  name: string,
-  options: RpcMethodOptions & ByteStreamOptions,
-): RpcStream<Request, Uint8Array>;
-/** @deprecated Add a `schema`. Without one, the handler gets whatever a client agent sends. */
-export function defineRpcStream<Request, Item>(
-  name: string,
-  options: RpcMethodOptions & StreamOptions<'json'>,
 ): RpcStream<Request, Item>;
 export function defineRpcStream(
   name: string,

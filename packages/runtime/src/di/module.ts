@@ -13,9 +13,6 @@ export const runtimeModule = new ContainerModule(({ bind }) => {
   provide(bind(Clock), {}, () => new SystemClock());
   provide(bind(Random), {}, () => new SystemRandom());
   provide(bind(DefaultMetrics), { clock: Clock }, (deps) => new MetricsRegistry({ prefix: 'nomad' }, deps));
-  // The class is also a token, for compatibility. That works only for modules that import the same copy of this
-  // package.
-  bind(MetricsRegistry).toService(DefaultMetrics);
-  bind(Metrics).toService(MetricsRegistry);
-  bind(MetricsReader).toService(MetricsRegistry);
+  bind(Metrics).toService(DefaultMetrics);
+  bind(MetricsReader).toService(DefaultMetrics);
 });

@@ -97,16 +97,6 @@ export class DeploymentWatcher {
     this.#collected.clear();
   }
 
-  /** @deprecated Use `start`. */
-  gain(): void {
-    this.start();
-  }
-
-  /** @deprecated Use `stop`. */
-  lose(): void {
-    this.stop();
-  }
-
   /** Call this after each write of a deployment, and after its deletion. */
   deploymentChanged(id: string): void {
     if (!this.#isWatching) return;

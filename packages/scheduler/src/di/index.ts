@@ -1,4 +1,3 @@
-export { RegionStore, SchedulingLink } from './deprecated-names.js';
 export { schedulerModule } from './module.js';
 export {
   BatchScheduler,

@@ -47,8 +47,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
       keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
       keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
-      // Other programs may contribute methods that they defined before schemas existed.
-      withoutSchema: 'warn' as const,
+      withoutSchema: 'refuse' as const,
       admit: startup.admitCall,
       checkPeer: guard.checkPeer,
       onListening: (port: number) => addresses.rpcBound(port),
