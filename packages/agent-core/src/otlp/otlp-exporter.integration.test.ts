@@ -72,7 +72,7 @@ describe('with a proxy in the environment', () => {
 
   test('another kind of proxy is refused by the name of its variable', async () => {
     await expect(send({ endpoint, useProxy: true }, 'socks5://me:secret@proxy')).rejects.toThrow(
-      /^HTTP_PROXY or ALL_PROXY must be a URL with http or https$/,
+      /^HTTP_PROXY is not a proxy address .* must be http or https$/,
     );
   });
 });

@@ -31,7 +31,6 @@ const PROTOBUF = 'application/x-protobuf';
 /** The receiver refuses these records themselves. */
 const REFUSED: ReadonlySet<number> = new Set([400, 413, 422]);
 /** A proxy would send the records to its own machine. */
-const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 const REQUEST_TIMEOUT_MS = 30_000;
 const MAX_RETRY_AFTER_MS = 600_000;
 const MAX_REPLY_BYTES = 64 * 1_024;
@@ -117,7 +116,7 @@ export class OtlpExporter {
         ? await readClientTls('otlp', { ...settings, verify: !settings.tlsSkipVerify })
         : undefined;
     return withDeadline({ clock: this.#deps.clock, timeoutMs: REQUEST_TIMEOUT_MS, signals: [stop] }, async (signal) => {
-      const agent = settings.useProxy && !LOOPBACK.test(url.hostname) ? proxyAgent(url, signal) : undefined;
+      const agent = settings.useProxy ? proxyAgent(url, signal) : undefined;
       const response = await openHttpRequest({ url, method: 'POST', headers, body, tls, agent, signal });
       // The status decides, however long the body is.
       const reply = await readBody(response, MAX_REPLY_BYTES, { truncate: true });

@@ -1,6 +1,7 @@
+import { chooseProxy } from '#http-request';
 import type { RequestOptions } from 'node:http';
 import type { ConnectionOptions } from './connection-options.js';
-import { proxyOf } from './proxy.js';
+import { PROXY_SCHEMES } from './proxy.js';
 
 /** Destination of requests. */
 export interface Target {
@@ -33,6 +34,6 @@ export function targetOf({ address, environment }: Pick<ConnectionOptions, 'addr
     options: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port, ...auth },
     directory: url.pathname.replace(/(?<!\/)\/+$/, ''),
     origin: url.origin,
-    proxy: proxyOf(url, environment),
+    proxy: chooseProxy(url, environment, PROXY_SCHEMES),
   };
 }

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { MockServer, ownLoopbackHost } from '@steppe/testing';
+import { MockServer } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { pipeline } from 'node:stream';
@@ -35,6 +35,13 @@ test('through a proxy, a certificate must name the IP address of the source', as
     pipeline(socket, connect(site.port, '127.0.0.1'), socket, () => undefined);
   });
   const variables = { HTTPS_PROXY: proxy.url };
-  expect(await get(site.url, variables)).toBe('content');
-  await expect(get(`https://${ownLoopbackHost()}:${site.port}`, variables)).rejects.toThrow('does not match');
+  expect(await get('https://server.global.nomad', variables)).toBe('content');
+  // Connections to this address stay on the machine, but it does not count as loopback.
+  await expect(get(`https://0.0.0.0:${site.port}`, variables)).rejects.toThrow('does not match');
+});
+
+test('a source on loopback is fetched without the proxy', async () => {
+  const site = await MockServer.start((_, response) => response.end('content'));
+  const proxy = await MockServer.start((_, response) => response.end('from the proxy'));
+  expect(await get(site.url, { HTTP_PROXY: proxy.url })).toBe('content');
 });

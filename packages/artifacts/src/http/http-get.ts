@@ -1,8 +1,7 @@
-import { clientTls, openHttpRequest, proxyTls } from '@steppe/runtime/http/internal';
+import { chooseProxy, clientTls, openHttpRequest, proxyTls } from '@steppe/runtime/http/internal';
 import { HttpProxyAgent } from 'http-proxy-agent';
 import { HttpsProxyAgent } from 'https-proxy-agent';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
-import { getProxyForUrl } from 'proxy-from-env';
 import { notSupported } from '../source/full-address.js';
 
 export interface HttpRequest {
@@ -65,11 +64,10 @@ function getOnce(
   const ofNode = hasLeftTls ? undefined : credentials(url);
   const known = url.username === '' ? ofNode : userOf(url);
   if (known !== undefined) sent['authorization'] ??= `Basic ${Buffer.from(known).toString('base64')}`;
-  // The variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`.
-  const proxy = getProxyForUrl(url.href);
+  const proxy = chooseProxy(url, process.env);
   const isSecure = url.protocol === 'https:';
   const ProxyAgent = isSecure ? HttpsProxyAgent : HttpProxyAgent;
-  const agent = proxy === '' ? undefined : new ProxyAgent(proxy, proxyTls(new URL(proxy)));
+  const agent = proxy && new ProxyAgent(proxy, proxyTls(proxy));
   const tls = isSecure ? clientTls({ verify: !insecure }) : undefined;
   return openHttpRequest({ url, headers: sent, agent, tls, signal });
 }

@@ -1,6 +1,6 @@
-import { createProxyAgent, proxyOf } from '@steppe/api/node/internal';
+import { createProxyAgent, PROXY_SCHEMES } from '@steppe/api/node/internal';
 import { SystemClock } from '@steppe/runtime';
-import { openHttpRequest } from '@steppe/runtime/http/internal';
+import { chooseProxy, openHttpRequest } from '@steppe/runtime/http/internal';
 import { AbortScope, findForeignOwner, replaceFile, userDirectory, type Environment } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { createReadStream, mkdirSync, readdirSync, rmSync, statSync } from 'node:fs';
@@ -73,7 +73,7 @@ async function followRedirects(first: URL, environment: Environment, signal: Abo
   let url = first;
   for (let redirects = 0; redirects <= MAX_REDIRECTS; redirects += 1) {
     const isSecure = url.protocol === 'https:';
-    const proxy = proxyOf(url, environment);
+    const proxy = chooseProxy(url, environment, PROXY_SCHEMES);
     const agent = proxy === undefined ? false : await createProxyAgent(proxy, { isSecure });
     const response = await openHttpRequest({ url, agent, signal, headers: { 'user-agent': 'steppe' } });
     const { statusCode = 0, headers } = response;

@@ -1,5 +1,5 @@
 /**
- * How Steppe's own clients find proxies. Not a public API.
+ * How Steppe's own clients connect through proxies. Not a public API.
  * @packageDocumentation
  */
-export { createProxyAgent, proxyOf } from '../proxy.js';
+export { createProxyAgent, PROXY_SCHEMES } from '../proxy.js';

@@ -1,18 +1,16 @@
+import { proxyAgent } from '@steppe/agent-core/internal';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
-import { clientTls, openHttpRequest, proxyTls, readBody } from '@steppe/runtime/http/internal';
+import { clientTls, openHttpRequest, readBody } from '@steppe/runtime/http/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { HttpsProxyAgent } from 'https-proxy-agent';
-import type { Agent, IncomingHttpHeaders } from 'node:http';
-import { getProxyForUrl } from 'proxy-from-env';
+import type { IncomingHttpHeaders } from 'node:http';
 
 /** For the whole exchange, so that a trickling body ends too. */
 const TIMEOUT_MS = 10_000;
 const MAX_BYTES = 1_048_576;
 const MAX_REDIRECTS = 3;
 const REDIRECTS: ReadonlySet<number> = new Set([301, 302, 303, 307, 308]);
-const LOOPBACK = /^(?:localhost|127(?:\.\d+){3}|\[::1\])$/;
 
 /** How an identity provider is reached. */
 export interface ProviderLink {
@@ -91,7 +89,7 @@ async function exchange(
 ): Promise<ProviderReply> {
   const transport =
     url.protocol === 'https:'
-      ? { tls: clientTls({ ca: cas.length === 0 ? undefined : cas }), agent: proxyFor(url, signal) }
+      ? { tls: clientTls({ ca: cas.length === 0 ? undefined : cas }), agent: proxyAgent(url, signal) ?? false }
       : { agent: false };
   const response = await openHttpRequest({
     url,
@@ -102,12 +100,6 @@ async function exchange(
     ...transport,
   });
   return { status: response.statusCode ?? 0, headers: response.headers, body: await readBody(response, MAX_BYTES) };
-}
-
-/** From `HTTPS_PROXY` and `NO_PROXY`; `false` for a direct connection. */
-function proxyFor(url: URL, signal: AbortSignal): Agent | false {
-  const proxy = LOOPBACK.test(url.hostname) ? '' : getProxyForUrl(url.href);
-  return proxy !== '' && new HttpsProxyAgent(proxy, { ...proxyTls(new URL(proxy)), signal });
 }
 
 function parseDocument(body: Buffer): object {

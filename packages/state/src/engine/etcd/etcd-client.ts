@@ -6,7 +6,7 @@ import { STATE_METRICS } from '../../metrics.js';
 import { AUTHENTICATE, GRANT, KEEP_ALIVE, RANGE, REVOKE, TXN, type EtcdCall } from './etcd-calls.js';
 import { EtcdWatch, type WatchHandlers } from './etcd-watch.js';
 import { openSocket, type ClientTls } from './grpc/open-socket.js';
-import type { ProxyEnvironment } from './grpc/proxy-settings.js';
+import type { ProxyEnvironment } from './grpc/open-socket.js';
 import type {
   LeaseReply,
   RangeRequest,

@@ -1,11 +1,13 @@
 import type { Clock } from '@steppe/runtime';
 import { GrpcError, GrpcStatus, unavailable } from '@steppe/runtime/grpc/internal';
-import { clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
+import { chooseProxy, clientTls, openHttpRequest } from '@steppe/runtime/http/internal';
 import { peerTimers, raceDeadline, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
-import { proxyFor, type ProxyEnvironment } from './proxy-settings.js';
+
+/** Environment variables, of which those that name proxies are read. */
+export type ProxyEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** PEM strings. */
 export interface ClientTls {
@@ -32,7 +34,8 @@ export async function openSocket(options: SocketOptions, clock: Clock): Promise<
   const [, host = '', port = ''] = /^\[?(.+?)\]?:(\d+)$/.exec(address) ?? [];
   let socket: Socket | undefined;
   try {
-    const proxy = proxyFor(host, Number(port), environment);
+    // As with etcd's own client, `HTTPS_PROXY` also applies to connections without TLS.
+    const proxy = chooseProxy(new URL(`https://${address.replace(ZONE, '')}`), environment, ['http']);
     if (proxy === undefined) {
       socket = connectTcp({ host, port: Number(port), lookup: sharedLookup });
       await step(socket, 'connect', stepMs, clock);
@@ -50,6 +53,8 @@ export async function openSocket(options: SocketOptions, clock: Clock): Promise<
 }
 
 const UNIX = 'unix:';
+/** The interface of a link-local address, which a URL cannot have. */
+const ZONE = /%[\w.-]{1,64}/;
 
 async function openUnixSocket(path: string, stepMs: number, clock: Clock): Promise<Socket> {
   const socket = connectTcp({ path });
