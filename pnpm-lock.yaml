@@ -554,9 +554,6 @@ importers:
       pbf:
         specifier: 5.1.2
         version: 5.1.2
-      proxy-from-env:
-        specifier: 2.1.0
-        version: 2.1.0
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -564,9 +561,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      '@types/proxy-from-env':
-        specifier: 1.0.4
-        version: 1.0.4
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -585,6 +579,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
       '@types/ws':
         specifier: 8.18.2
         version: 8.18.2
@@ -679,9 +676,6 @@ importers:
       https-proxy-agent:
         specifier: 7.0.6
         version: 7.0.6(supports-color@8.1.1)
-      proxy-from-env:
-        specifier: 2.1.0
-        version: 2.1.0
       yauzl:
         specifier: 3.4.0
         version: 3.4.0
@@ -689,9 +683,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      '@types/proxy-from-env':
-        specifier: 1.0.4
-        version: 1.0.4
       '@types/yauzl':
         specifier: 3.4.0
         version: 3.4.0
@@ -1351,18 +1342,12 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
-      https-proxy-agent:
-        specifier: 7.0.6
-        version: 7.0.6(supports-color@8.1.1)
       jose:
         specifier: 6.2.18
         version: 6.2.18
       openid-client:
         specifier: 6.9.1
         version: 6.9.1
-      proxy-from-env:
-        specifier: 2.1.0
-        version: 2.1.0
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -1370,9 +1355,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      '@types/proxy-from-env':
-        specifier: 1.0.4
-        version: 1.0.4
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -1713,6 +1695,9 @@ importers:
 
   packages/values:
     dependencies:
+      '@exodus/bytes':
+        specifier: 1.16.0
+        version: 1.16.0(@noble/hashes@2.5.1)
       lru-cache:
         specifier: 11.6.8
         version: 11.6.8
@@ -2486,6 +2471,15 @@ packages:
   '@eslint-community/regexpp@4.12.4':
     resolution: {integrity: sha512-1qH3WeISXHFS8P3QI0lntHlMrlfTh1OarxlRbPNDEkSCqoyXC3apBE7MDyRKOL8HpuW48aQtff30wvEFww/4ww==}
     engines: {node: ^12.0.0 || ^14.0.0 || >=16.0.0}
+
+  '@exodus/bytes@1.16.0':
+    resolution: {integrity: sha512-IcpW84uEn3N7ETtNZMlxKhfl6Pec8rUNGOTBtWbK1FKhJxIFAptZyVrvVRVBimAJxJCgc3PxepxkdWWG4DVzfA==}
+    engines: {node: ^20.19.0 || ^22.12.0 || >=24.0.0}
+    peerDependencies:
+      '@noble/hashes': ^1.8.0 || ^2.0.0
+    peerDependenciesMeta:
+      '@noble/hashes':
+        optional: true
 
   '@fastify/ajv-compiler@4.0.9':
     resolution: {integrity: sha512-r7l+tGli5qCwRda9RUxpm97PweKFAQQtSNjqSPaArN6Jhz0iEm1K1Gd+e07WeccEqZtR3UpYS3sQ4kA4U0UBrQ==}
@@ -3715,9 +3709,6 @@ packages:
 
   '@types/picomatch@4.0.3':
     resolution: {integrity: sha512-iG0T6+nYJ9FAPmx9SsUlnwcq1ZVRuCXcVEvWnntoPlrOpwtSTKNDC9uVAxTsC3PUvJ+99n4RpAcNgBbHX3JSnQ==}
-
-  '@types/proxy-from-env@1.0.4':
-    resolution: {integrity: sha512-TPR9/bCZAr3V1eHN4G3LD3OLicdJjqX1QRXWuNcCYgE66f/K8jO2ZRtHxI2D9MbnuUP6+qiKSS8eUHp6TFHGCw==}
 
   '@types/qs@6.15.1':
     resolution: {integrity: sha512-GZHUBZR9hckSUhrxmp1nG6NwdpM9fCunJwyThLW1X3AyHgd9IlHb6VANpQQqDr2o/qQp6McZ3y/IA2rVzKzSbw==}
@@ -5456,10 +5447,6 @@ packages:
       kerberos:
         optional: true
 
-  proxy-from-env@2.1.0:
-    resolution: {integrity: sha512-cJ+oHTW1VAEa8cJslgmUZrc+sjRKgAKl3Zyse6+PV38hZe/V6Z14TbCuXcan9F9ghlz4QrFr2c92TNF82UkYHA==}
-    engines: {node: '>=10'}
-
   publint@0.3.25:
     resolution: {integrity: sha512-WMMbn/d7JqRlfXQL/JUI4n5skC8cJ5WVr8/wT5mmiYWkUdENkZr1I5rgs2+dQPVRgoJd+JRYtB46MTsuDylw9g==}
     engines: {node: '>=18'}
@@ -6392,6 +6379,10 @@ snapshots:
     optional: true
 
   '@eslint-community/regexpp@4.12.4': {}
+
+  '@exodus/bytes@1.16.0(@noble/hashes@2.5.1)':
+    optionalDependencies:
+      '@noble/hashes': 2.5.1
 
   '@fastify/ajv-compiler@4.0.9':
     dependencies:
@@ -7458,10 +7449,6 @@ snapshots:
       '@types/node': 20.19.43
 
   '@types/picomatch@4.0.3': {}
-
-  '@types/proxy-from-env@1.0.4':
-    dependencies:
-      '@types/node': 20.19.43
 
   '@types/qs@6.15.1': {}
 
@@ -9444,8 +9431,6 @@ snapshots:
       ipaddr.js: 1.9.1
 
   proxy-agent-negotiate@1.1.0: {}
-
-  proxy-from-env@2.1.0: {}
 
   publint@0.3.25:
     dependencies:

@@ -8,6 +8,7 @@ import { build } from 'esbuild';
  * of its types, if published types refer to them.
  */
 const INCLUDED = new Map([
+  ['@exodus/bytes', undefined],
   ['@noble/hashes', undefined],
   // Node.js scans a CommonJS module that an ES module imports, which takes longer than running it.
   ['ipaddr.js', undefined],

@@ -1,6 +1,7 @@
 import type { TaskExit } from '@steppe/client';
 import type { Clock, Logger } from '@steppe/runtime';
 import { requireMounts } from '@steppe/runtime/internal';
+import { decodeText } from '@steppe/values';
 import { accessSync, constants, readFileSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -109,7 +110,7 @@ export function createContainerDriver(
     engine,
     health: new EngineHealth({ texts, attributesOf: describe, isConfigured }, { engine, logger }),
     credentials: {
-      readFile: (path) => requireMounts(path).then(() => readFile(path, 'utf8')),
+      readFile: (path) => requireMounts(path).then(async () => decodeText(await readFile(path), { name: path })),
       run: createHelperRunner({ environment, clock }),
     },
     pullsFile: stateFolder === undefined ? undefined : join(stateFolder, `${options.name}-images.json`),

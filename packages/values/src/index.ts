@@ -8,7 +8,6 @@ export { shareClass } from './types/share-class.js';
 export { Secret } from './secret/secret.js';
 export type { ValuesErrorDetail } from './errors/errors.js';
 export { cleanText, decodeAsciiText, decodeText, decodeTextStream } from './text/decode-text.js';
-export { isUtf32, markedEncoding } from './text/text-encoding.js';
 export { parseGoBool, parseGoInt, goQuote } from './text/go-text.js';
 export { shorten, shortenQuoted } from './text/shorten.js';
 export { editDistance } from './text/edit-distance.js';

@@ -814,7 +814,7 @@ describe('request bodies', () => {
     const payload = Buffer.from('{\n"name":"Zo\u00eb"}', 'latin1');
     const answer = await send(port, '/v1/body', { method: 'PUT', payload });
     expect(answer.status).toBe(400);
-    expect(answer.text).toMatch(/^line 2, column 11 is not UTF-8: .* save it as UTF-8$/);
+    expect(answer.text).toMatch(/^line 2, column 11 is not UTF-8; save it as UTF-8$/);
   });
 
   test('invalid JSON is a 400', async () => {

@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import type { Random } from '@steppe/runtime';
 import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
-import { decodeAsciiText, SteppeError } from '@steppe/values';
+import { SteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import type { AgentIdentity } from './agent-identity.js';
@@ -69,7 +69,7 @@ function ensureServerId(directory: string | undefined, random: Random): string {
 
 function readIfExists(file: string): string | undefined {
   try {
-    return decodeAsciiText(readFileSync(file)).trim();
+    return readFileSync(file, 'utf8').trim();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;

@@ -55,9 +55,10 @@ export { CertificateIssuer, hostOf, issuingCaOf } from '../certificates/certific
 export type { IssuedCertificate, JoinEndpoint, RenewalRequest } from '../rpc/certificate-methods.js';
 export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-methods.js';
 export { checkReplaceable, readPem, replaceCaFile, replacePem } from '../certificates/pem-files.js';
+export { proxyAgent } from '../proxy/proxy-agent.js';
 export { Reloader } from '../reload/reloader.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
-export { validateTls } from '../tls/validate-tls.js';
+export { findUndecodableTlsFiles, validateTls } from '../tls/validate-tls.js';
 export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';
 export { RpcAllocLink } from '../client/rpc-alloc-link.js';
 export { RpcServerLink } from '../client/rpc-server-link.js';

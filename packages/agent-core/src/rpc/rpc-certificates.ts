@@ -3,6 +3,7 @@ import { opensslCiphers, type AgentConfig } from '@steppe/config';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
 import { decodeAsciiText, SteppeError } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import type { Reloadable } from '../reload/reloader.js';
 
@@ -46,7 +47,7 @@ function readSettingFile(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {
-    const problem = path === '' ? 'is required when tls.rpc is on' : `cannot read ${path}`;
+    const problem = path === '' ? 'is required when tls.rpc is on' : `cannot read ${path}: ${fileProblem(path, error)}`;
     throw new SteppeError({ code: 'TLS_FILE_UNREADABLE' }, `${setting}: ${problem}`, { cause: error });
   }
 }

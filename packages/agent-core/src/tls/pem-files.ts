@@ -28,10 +28,10 @@ export const problemWith = ({ setting, path }: NamedFile, reason: string): strin
 
 /** @returns `undefined` as the value if the file cannot be read */
 export function readCertificates(file: NamedFile): FileContent<readonly X509Certificate[] | undefined> {
-  const bytes = readBytes(file);
-  if (typeof bytes === 'string') return { value: undefined, problem: bytes };
+  const { value: text, problem } = readText(file, 'certificate');
+  if (problem !== undefined) return { value: undefined, problem };
   const value: X509Certificate[] = [];
-  for (const pem of decodeAsciiText(bytes).match(CERTIFICATE) ?? []) {
+  for (const pem of text.match(CERTIFICATE) ?? []) {
     try {
       value.push(new X509Certificate(pem));
     } catch {
@@ -39,18 +39,17 @@ export function readCertificates(file: NamedFile): FileContent<readonly X509Cert
       return { value, problem: problemWith(file, `is malformed: certificate ${value.length + 1} cannot be parsed`) };
     }
   }
-  return value.length > 0 ? { value } : { value, problem: problemWith(file, otherContent(bytes, 'certificate')) };
+  return value.length > 0 ? { value } : { value, problem: problemWith(file, otherContent(text, 'certificate')) };
 }
 
 export function readPrivateKey(file: NamedFile): FileContent<KeyObject | undefined> {
-  const bytes = readBytes(file);
-  if (typeof bytes === 'string') return { value: undefined, problem: bytes };
-  const text = decodeAsciiText(bytes);
+  const { value: text, problem } = readText(file, 'private key');
+  if (problem !== undefined) return { value: undefined, problem };
   const unusable = (reason: string): FileContent<undefined> => ({
     value: undefined,
     problem: problemWith(file, reason),
   });
-  if (!PRIVATE_KEY.test(text)) return unusable(otherContent(bytes, 'private key'));
+  if (!PRIVATE_KEY.test(text)) return unusable(otherContent(text, 'private key'));
   try {
     // With a passphrase, OpenSSL does not prompt for one.
     return { value: createPrivateKey({ key: text, passphrase: '' }) };
@@ -63,29 +62,32 @@ export function readPrivateKey(file: NamedFile): FileContent<KeyObject | undefin
   }
 }
 
-/** @returns the problem as a string */
-function readBytes({ setting, path }: NamedFile): Buffer | string {
+type Wanted = 'certificate' | 'private key';
+
+function readText(file: NamedFile, wanted: Wanted): FileContent<string> {
+  const { setting, path } = file;
   try {
-    return readFileSync(path);
+    const bytes = readFileSync(path);
+    if (!isDer(bytes)) return { value: decodeAsciiText(bytes) };
   } catch (error) {
     const reason = READ_ERRORS[(error as NodeJS.ErrnoException).code ?? ''] ?? errorMessage(error);
-    return `${setting}: cannot read ${path}: ${reason}`;
+    return { value: '', problem: `${setting}: cannot read ${path}: ${reason}` };
   }
+  const command = wanted === 'certificate' ? 'x509' : 'pkey';
+  const reason = `is in a binary format such as DER, not PEM; convert it with \`openssl ${command} -inform der\``;
+  return { value: '', problem: problemWith(file, reason) };
 }
 
+/** Whether bytes begin an ASN.1 sequence whose length is binary. */
+const isDer = (bytes: Buffer): boolean => bytes[0] === 0x30 && ((bytes[1] ?? 0) > 0x80 || bytes[2] === 0x02);
+
 /** Says what a file holds instead of what is wanted. */
-function otherContent(bytes: Buffer, wanted: 'certificate' | 'private key'): string {
-  const text = decodeAsciiText(bytes);
+function otherContent(text: string, wanted: Wanted): string {
   if (text.trim() === '') return 'is empty';
   const label = /-----BEGIN ([A-Z0-9 ]{1,40})-----/.exec(text)?.[1]?.toLowerCase();
   if (label !== undefined) {
     const swapped = /(?:private key|certificate)$/.test(label) ? '; are the files swapped?' : '';
     return `contains no ${wanted}, but a PEM block of type "${label}"${swapped}`;
-  }
-  // An ASN.1 sequence whose length is binary.
-  if (bytes[0] === 0x30 && ((bytes[1] ?? 0) > 0x80 || bytes[2] === 0x02)) {
-    const command = wanted === 'certificate' ? 'x509' : 'pkey';
-    return `is in a binary format such as DER, not PEM; convert it with \`openssl ${command} -inform der\``;
   }
   return `contains no ${wanted} in PEM format`;
 }

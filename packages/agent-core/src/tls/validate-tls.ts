@@ -1,7 +1,7 @@
 import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { SteppeError } from '@steppe/values';
-import { existsSync } from 'node:fs';
+import { decodeAsciiText, isSteppeError, SteppeError } from '@steppe/values';
+import { existsSync, readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { checkBlock, type TlsFinding } from './check-block.js';
 import { expiriesOf, expiryWarning, warnsFrom } from './expiry.js';
@@ -38,6 +38,19 @@ export function validateTls(config: AgentConfig, nowMs: number): readonly string
   assertNoErrors(findings);
   return findings.map(({ message }) => message);
 }
+
+/** The errors of those TLS files that can be read, but not decoded. Unlike {@link validateTls}, this suits any user and any time. */
+export const findUndecodableTlsFiles = (config: AgentConfig): readonly string[] =>
+  tlsBlocks(config)
+    .flatMap(filesOf)
+    .flatMap(({ setting, path }) => {
+      try {
+        decodeAsciiText(readFileSync(path), path);
+        return [];
+      } catch (error) {
+        return isSteppeError(error, 'ENCODING_INVALID') ? `${setting}: ${error.message}` : [];
+      }
+    });
 
 /** A running agent leaves this check to its issuer. */
 function checkCaKey({ tls, dataDir }: AgentConfig, { cas, caFile }: LoadedBlock): readonly TlsFinding[] {

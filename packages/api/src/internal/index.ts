@@ -4,6 +4,7 @@
  */
 // The console imports only this package.
 export { cronId, describeTraffic, isAppPart, isAppService, marksOf, splitJobId, STEP_PART, stepId } from '#app-marks';
+export { decodeText } from '#decode-text';
 export { readDrainWarnings } from './drain-warnings.js';
 export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';

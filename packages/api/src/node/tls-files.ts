@@ -1,3 +1,4 @@
+import { decodeAsciiText } from '#decode-text';
 import { clientTls } from '#http-request';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 import type { RequestOptions } from 'node:https';
@@ -28,17 +29,14 @@ function readAuthorities({ caCert, caPath }: TlsFiles): string | readonly string
   return caPath === '' ? undefined : readDirectory('-ca-path', caPath);
 }
 
-/** PEM is ASCII, so dropping all other bytes also decodes a file that was saved as UTF-16. */
-const asciiOf = (bytes: Uint8Array): string =>
-  Buffer.from(bytes.filter((byte) => byte > 0 && byte < 0x80)).toString('latin1');
-
 /** Reads a file that must contain a certificate or a key. Node would ignore an invalid file, or fail without naming it. */
 function readPem(option: string, path: string, label: 'CERTIFICATE' | 'PRIVATE KEY'): string {
   let text: string;
   try {
-    text = asciiOf(readFileSync(path));
+    text = decodeAsciiText(readFileSync(path));
   } catch (error) {
-    throw new Error(`${option}: cannot read ${path}`, { cause: error });
+    const problem = isUndecodable(error) ? ` as PEM: ${(error as Error).message}` : '';
+    throw new Error(`${option}: cannot read ${path}${problem}`, { cause: error });
   }
   if (hasPem(text, label)) return text;
   throw new Error(`${option}: ${path} contains no ${label.toLowerCase()} in PEM format`);
@@ -51,13 +49,25 @@ function readDirectory(option: string, path: string): readonly string[] {
     texts = readdirSync(path, { recursive: true, encoding: 'utf8' })
       .map((name) => join(path, name))
       .filter((file) => statSync(file, { throwIfNoEntry: false })?.isFile() === true)
-      .map((file) => asciiOf(readFileSync(file)));
+      .flatMap(readIfText);
   } catch (error) {
     throw new Error(`${option}: cannot read ${path}`, { cause: error });
   }
   if (texts.some((text) => hasPem(text, 'CERTIFICATE'))) return texts;
-  throw new Error(`${option}: ${path} contains no certificate in PEM format`);
+  throw new Error(`${option}: ${path} contains no certificate in PEM format, saved as UTF-8`);
 }
+
+/** A directory of CAs may also have binary files, such as the key store of Java. */
+function readIfText(file: string): readonly string[] {
+  try {
+    return [decodeAsciiText(readFileSync(file))];
+  } catch (error) {
+    if (isUndecodable(error)) return [];
+    throw error;
+  }
+}
+
+const isUndecodable = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === 'ENCODING_INVALID';
 
 const hasPem = (text: string, label: string): boolean =>
   new RegExp(`-----BEGIN ([A-Z0-9 ]+ )?${label}-----`).test(text);

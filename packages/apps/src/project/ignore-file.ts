@@ -1,6 +1,6 @@
 import { replaceFileSync } from '@steppe/runtime/internal';
-import { decodeText } from '@steppe/values';
-import { existsSync, readFileSync } from 'node:fs';
+import { readTextFile } from '@steppe/values/internal';
+import { existsSync } from 'node:fs';
 import { basename, dirname, join, posix, resolve } from 'node:path';
 import ignore from 'ignore';
 import { isPrivateName, isWithin, relativeName } from '#workstation';
@@ -9,7 +9,7 @@ import { findPackage } from './packages.js';
 
 const IGNORE_FILE = '.steppeignore';
 
-const readRules = (file: string): string => (existsSync(file) ? decodeText(readFileSync(file)) : '');
+const readRules = (file: string): string => (existsSync(file) ? readTextFile(file) : '');
 
 export function readIgnoreFile(directory: string): (path: string, isDirectory: boolean) => boolean {
   const text = readRules(join(directory, IGNORE_FILE));

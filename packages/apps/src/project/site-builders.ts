@@ -1,7 +1,7 @@
 // Frameworks that a project may use for only a part of itself, such as its manual. So a dependency does not prove that they build the app.
 import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { decodeText } from '@steppe/values';
-import { readFileSync, statSync } from 'node:fs';
+import { readTextFile } from '@steppe/values/internal';
+import { statSync } from 'node:fs';
 import { join, posix } from 'node:path';
 import * as v from 'valibot';
 import type { Package } from '#workstation';
@@ -116,7 +116,7 @@ const ANGULAR_WORKSPACE = v.object({
 
 function locateAngular(project: string, args: readonly string[]): Partial<Framework> {
   const file = join(project, 'angular.json');
-  const workspace = isFile(file) ? tryDecodeJson(ANGULAR_WORKSPACE, decodeText(readFileSync(file))) : undefined;
+  const workspace = isFile(file) ? tryDecodeJson(ANGULAR_WORKSPACE, readTextFile(file)) : undefined;
   const apps = Object.entries(workspace?.projects ?? {}).filter(([, each]) => each.projectType === 'application');
   const [name, app] =
     apps.find(([each]) => apps.length === 1 || each === (optionOf(args, '--project') ?? args[1])) ?? [];

@@ -1,5 +1,5 @@
-import { decodeText } from '@steppe/values';
-import { readdirSync, readFileSync } from 'node:fs';
+import { readTextFile } from '@steppe/values/internal';
+import { readdirSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { isFile } from './node-command.js';
 import { findPackage } from './packages.js';
@@ -21,8 +21,7 @@ export function findExtended(directories: readonly string[]): {
   const packages: string[] = [];
   for (const file of files) {
     // These files have comments, so they are not JSON.
-    const names =
-      /"extends"\s{0,20}:\s{0,20}("[^"]{1,500}"|\[[^\]]{1,2000}\])/.exec(decodeText(readFileSync(file)))?.[1] ?? '';
+    const names = /"extends"\s{0,20}:\s{0,20}("[^"]{1,500}"|\[[^\]]{1,2000}\])/.exec(readTextFile(file))?.[1] ?? '';
     for (const name of names.split('"').filter((_, at) => at % 2 === 1)) {
       const path = resolve(dirname(file), name);
       const found = name.startsWith('.') ? [path, `${path}.json`].find(isFile) : undefined;

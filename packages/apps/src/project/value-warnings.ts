@@ -1,5 +1,4 @@
-import { decodeText } from '@steppe/values';
-import { readFileSync } from 'node:fs';
+import { readTextFile } from '@steppe/values/internal';
 import { join } from 'node:path';
 import type { Terms } from '../terms.js';
 import type { Framework } from './frameworks.js';
@@ -32,7 +31,7 @@ export function judgeEnvFiles(
   terms: Terms,
 ): readonly string[] {
   return ENV_FILES.filter((file) => isFile(join(directory, file))).flatMap((file) => {
-    const lines = decodeText(readFileSync(join(directory, file))).split('\n');
+    const lines = readTextFile(join(directory, file)).split('\n');
     const names = new Set(lines.flatMap((line) => /^(?:export )?([A-Za-z_]\w*) ?=/.exec(line.trim())?.[1] ?? []));
     const lacking = [...names].filter((name) => !values.has(name) && !/^(?:PORT|HOST|NODE_ENV)$/.test(name));
     const embedded = lacking.filter((name) => isEmbedded(name, framework));

@@ -1,3 +1,4 @@
+import { decodeAsciiText, isSteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
@@ -12,8 +13,9 @@ interface NetrcEntry {
 /** Reads the `.netrc` of this user. */
 export function readNetrc(path: string = process.env['NETRC'] ?? join(homedir(), '.netrc')): string {
   try {
-    return readFileSync(path, 'utf8');
-  } catch {
+    return decodeAsciiText(readFileSync(path), path);
+  } catch (error) {
+    if (isSteppeError(error, 'ENCODING_INVALID')) throw error;
     // Most users have none.
     return '';
   }

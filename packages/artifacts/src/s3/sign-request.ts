@@ -1,5 +1,5 @@
 import { readAwsCredentials, type AwsCredentials } from '@steppe/runtime/internal';
-import { decodeText } from '@steppe/values';
+import { decodeAsciiText } from '@steppe/values';
 import { AwsV4Signer } from 'aws4fetch';
 import type { ArtifactSource } from '../source/artifact-source.js';
 import { CREDENTIALS_HINT, type CredentialHosts } from '../source/credential-hosts.js';
@@ -18,7 +18,7 @@ export async function signRequest(
   if (options['aws_profile'] && !isListed) throw new Error(`cannot use aws_profile: ${CREDENTIALS_HINT} ${url.origin}`);
   const credentials =
     jobCredentials(options) ??
-    (isListed ? readAwsCredentials(options['aws_profile'], process.env, decodeText) : undefined);
+    (isListed ? readAwsCredentials(options['aws_profile'], process.env, decodeAsciiText) : undefined);
   if (credentials === undefined || isPresigned(url)) return ownHeaders;
   const { accessKeyId, secretAccessKey, sessionToken } = credentials;
   const region = options['region'] || regionOf(url.hostname) || process.env['AWS_REGION'] || 'us-east-1';

@@ -68,17 +68,14 @@ describe('fmt of files', () => {
     expect(lines[3]).toContain('line 1, column 6 is not UTF-8');
   });
 
-  test('preserves mode, encoding and byte order mark', async () => {
-    const texts = ['\ufeffa="é"\n', '\ufeffa = "é"\n'] as const;
-    const [before, after] = texts;
+  test('preserves the mode, and writes UTF-8', async () => {
+    const [before, after] = ['\ufeffa="é"\n', 'a = "é"\n'];
     const utf16 = saved('utf16.hcl', Buffer.from(before, 'utf16le'));
     const bigEndian = saved('big-endian.hcl', Buffer.from(before, 'utf16le').swap16());
     const utf8 = saved('utf8.hcl', before);
     chmodSync(utf8, 0o600);
     expect(await fmt(directory)).toMatchObject({ code: 0, error: '' });
-    expect(readFileSync(utf8, 'utf8')).toBe(after);
-    expect(readFileSync(utf16, 'utf16le')).toBe(after);
-    expect(readFileSync(bigEndian).swap16().toString('utf16le')).toBe(after);
+    for (const file of [utf8, utf16, bigEndian]) expect(readFileSync(file, 'utf8')).toBe(after);
     expect(statSync(utf8).mode & 0o777).toBe(0o600);
   });
 });

@@ -15,25 +15,12 @@ const FLAGS = {
   recursive: { kind: 'bool', usage: 'include subdirectories' },
 } as const satisfies FlagTable;
 
-const MARK = '\ufeff';
-const inUtf8: Encode = (text) => Buffer.from(text);
-const inUtf16: Encode = (text) => Buffer.from(text, 'utf16le');
-const inUtf16BigEndian: Encode = (text) => Buffer.from(text, 'utf16le').swap16();
-const marked =
-  (encode: Encode): Encode =>
-  (text) =>
-    encode(`${MARK}${text}`);
-
-const ENCODINGS = [inUtf8, marked(inUtf8), marked(inUtf16), marked(inUtf16BigEndian), inUtf16, inUtf16BigEndian];
-
 type Flags = FlagValues<typeof FLAGS>;
-
-type Encode = (text: string) => Uint8Array;
 
 export const fmt = defineCommand({
   flags: FLAGS,
   takes: '[<file or directory>... | -]',
-  help: 'Formats job, configuration and policy files (.hcl, .nomad), by default those in the current directory. Changes only white space. "-" formats standard input and prints it.',
+  help: 'Formats job, configuration and policy files (.hcl, .nomad), by default those in the current directory. Changes only white space, and saves a changed file as UTF-8. "-" formats standard input and prints it.',
   run: async ({ flags, args, io }) => {
     if (args.includes('-')) {
       if (args.length > 1) throw new UsageError('"-" cannot be combined with other paths');
@@ -54,7 +41,7 @@ export const fmt = defineCommand({
 });
 
 async function formatInput({ check }: Flags, io: CliIo): Promise<number> {
-  const text = decodeText(await readBytes('-', io), { keepsLineEnds: true });
+  const text = decodeText(await readBytes('-', io), { keepsLineEnds: true, name: 'stdin' });
   const formatted = formattedOr(text, 'stdin', io);
   if (formatted === undefined) return 1;
   writeValue(io, formatted);
@@ -64,12 +51,11 @@ async function formatInput({ check }: Flags, io: CliIo): Promise<number> {
 /** @returns whether the file is valid and, with `-check`, already formatted */
 function formatFile(file: string, { check, list, write }: Flags, io: CliIo): boolean {
   try {
-    const bytes = readFileSync(file);
-    const text = decodeText(bytes, { keepsLineEnds: true });
+    const text = decodeText(readFileSync(file), { keepsLineEnds: true });
     const formatted = formattedOr(text, file, io);
     if (formatted === undefined) return false;
     if (formatted === text) return true;
-    if (check !== true && write !== false) writeFileSync(file, encodedAs(bytes, text, formatted));
+    if (check !== true && write !== false) writeFileSync(file, formatted);
     if (list !== false) io.writeOut(`${file}\n`);
     return check !== true;
   } catch (error) {
@@ -118,9 +104,3 @@ function listFiles(directory: string, finding: SearchOptions): readonly string[]
 
 /** Follows links, but ignores dangling ones, which editors use as lock files. */
 const isFile = (path: string): boolean => statSync(path, { throwIfNoEntry: false })?.isFile() === true;
-
-/** Encodes a changed text like the original file: UTF-8 or UTF-16, with or without a byte order mark. @param text - original */
-function encodedAs(file: Uint8Array, text: string, changed: string): Uint8Array {
-  const encode = ENCODINGS.find((each) => Buffer.compare(each(text), file) === 0) ?? inUtf8;
-  return encode(changed);
-}

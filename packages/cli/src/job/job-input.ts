@@ -110,10 +110,9 @@ function decodeJob(bytes: Uint8Array, name: string, path: string): string {
     return decodeText(bytes, { keepsLineEnds: true });
   } catch (error) {
     if (!isSteppeError(error, 'ENCODING_INVALID')) throw error;
-    const { line, column, isBinary } = error.detail as unknown as EncodingDetail;
+    const { line, column } = error.detail as unknown as EncodingDetail;
     const place = `${name}:${line},${column}-${column + 1}`;
-    const advice = isBinary === true ? '' : `; ${ENCODING_ADVICE}`;
-    throw failed(path, `${place}: Invalid character encoding${advice}\n${errorMessage(error)}`, error);
+    throw failed(path, `${place}: Invalid character encoding; ${ENCODING_ADVICE}\n${errorMessage(error)}`, error);
   }
 }
 
@@ -121,7 +120,6 @@ const ENCODING_ADVICE = 'All input files must be UTF-8 encoded. Ensure that UTF-
 interface EncodingDetail {
   readonly line: number;
   readonly column: number;
-  readonly isBinary?: boolean;
 }
 
 /** Whether a text is a job as printed by `job run -output` and `job inspect`. In the JSON form of HCL, the key is `job`. */

@@ -1,6 +1,6 @@
 import type { Random } from '@steppe/runtime';
 import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
-import { decodeAsciiText, Secret } from '@steppe/values';
+import { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -54,7 +54,7 @@ function uuidIn(file: string, create: () => string): string {
 
 function readIfExists(file: string): string | undefined {
   try {
-    return decodeAsciiText(readFileSync(file)).trim();
+    return readFileSync(file, 'utf8').trim();
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
     throw error;

@@ -1,5 +1,5 @@
 import { Directory, namesBelow, readRegularSync, resolvePath, using } from '@steppe/client/files';
-import { errorMessage } from '@steppe/values';
+import { decodeText, errorMessage } from '@steppe/values';
 import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { startRefused } from '../errors.js';
@@ -12,12 +12,12 @@ export function seccompProfile(file: string, taskDir: string): unknown {
   const failed = (reason: string) => startRefused(`opening seccomp profile (${file}) failed: ${reason}`);
   let text: string;
   try {
-    text = read(resolve(taskDir, file), dirname(taskDir)).toString();
+    text = decodeText(read(resolve(taskDir, file), dirname(taskDir)));
   } catch (error) {
     throw failed(errorMessage(error));
   }
   try {
-    return JSON.parse(text.replace(/^\uFEFF/, ''));
+    return JSON.parse(text);
   } catch {
     // The parser's own message quotes the file, which may be secret.
     throw failed('it is not valid JSON');

@@ -1,5 +1,5 @@
 import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
-import { decodeAsciiText, errorMessage } from '@steppe/values';
+import { decodeAsciiText, errorMessage, isSteppeError } from '@steppe/values';
 import { readFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { gossipError } from '../errors.js';
@@ -34,6 +34,8 @@ export class KeyringFile implements KeyStorage {
       text = decodeAsciiText(readFileSync(this.#path));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
+      if (isSteppeError(error, 'ENCODING_INVALID'))
+        throw this.#invalid(`does not hold a list of keys: ${REMEDY}`);
       throw this.#invalid(`cannot be read: ${errorMessage(error)}`, error);
     }
     const keys = parseKeys(text);

@@ -1,4 +1,5 @@
-import { isUtf32, markedEncoding } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
+import { decodeExactText } from '@steppe/values/internal';
 import { readdirSync, readFileSync, statSync, type Dirent, type Stats } from 'node:fs';
 import { join, normalize, posix, resolve } from 'node:path';
 import type { Matcher } from 'picomatch';
@@ -104,15 +105,15 @@ function inWords<T>(path: string, access: () => T): T {
 
 /** The text of a file without its byte order mark, but otherwise unchanged, including line endings. */
 function decode(content: Buffer, path: string): string {
-  const encoding = markedEncoding(content) ?? 'utf-8';
   try {
-    if (!isUtf32(content)) return new TextDecoder(encoding, { fatal: true }).decode(content);
-  } catch {
-    // Reported below.
+    return decodeExactText(content);
+  } catch (error) {
+    const advice =
+      'use the filebase64 function to obtain the Base64 encoded contents or the other file functions (e.g. filemd5, filesha256) to obtain file hashing results instead';
+    throw new FunctionError(
+      `contents of ${path} are not valid UTF-8; ${advice}. If it is text: ${errorMessage(error)}`,
+    );
   }
-  const advice =
-    'use the filebase64 function to obtain the Base64 encoded contents or the other file functions (e.g. filemd5, filesha256) to obtain file hashing results instead';
-  throw new FunctionError(`contents of ${path} are not valid UTF-8; ${advice}`);
 }
 
 /** Everything before the last slash, normalized. */

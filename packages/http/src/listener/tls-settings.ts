@@ -1,6 +1,7 @@
 import { opensslCiphers } from '@steppe/config';
 import { trustAnchors } from '@steppe/runtime/tls/internal';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import { createSecureContext, type SecureContextOptions, type TlsOptions } from 'node:tls';
 
@@ -72,6 +73,10 @@ async function read(setting: string, path: string): Promise<string | undefined> 
   try {
     return decodeAsciiText(await readFile(path));
   } catch (error) {
-    throw new SteppeError({ code: 'TLS_FILE_UNREADABLE' }, `${setting}: cannot read ${path}`, { cause: error });
+    throw new SteppeError(
+      { code: 'TLS_FILE_UNREADABLE' },
+      `${setting}: cannot read ${path}: ${fileProblem(path, error)}`,
+      { cause: error },
+    );
   }
 }

@@ -8,8 +8,8 @@ export interface AwsCredentials {
   readonly sessionToken?: string | undefined;
 }
 
-/** `decodeText` of `@steppe/values`, on which this package does not depend. */
-type Decode = (bytes: Uint8Array) => string;
+/** `decodeAsciiText` of `@steppe/values`, on which this package does not depend. */
+type Decode = (bytes: Uint8Array, name: string) => string;
 
 /** The machine's keys, from the environment or the shared credentials file. @throws if the given profile has none */
 export function readAwsCredentials(
@@ -28,13 +28,15 @@ export function readAwsCredentials(
 }
 
 function readCredentialsFile(path: string, profile: string, decode: Decode): AwsCredentials | undefined {
-  let text: string;
+  let bytes: Uint8Array;
   try {
-    text = decode(readFileSync(path));
+    bytes = readFileSync(path);
   } catch {
     return undefined;
   }
-  const sections = text.split(/^[ \t\ufeff]*\[/m).map((section) => section.split(/\]\s*$/m));
+  const sections = decode(bytes, path)
+    .split(/^[ \t]*\[/m)
+    .map((section) => section.split(/\]\s*$/m));
   const [, body = ''] = sections.find(([name]) => name?.trim() === profile) ?? [];
   const values = new Map(
     [...body.matchAll(/^[ \t]*(\w+)[ \t]*=[ \t]*(\S+)[ \t]*$/gm)].map(([, name, value]) => [name, value]),

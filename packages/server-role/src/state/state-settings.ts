@@ -2,6 +2,7 @@ import { serverDir } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { StateOptions } from '@steppe/state';
 import { decodeAsciiText, Secret, SteppeError } from '@steppe/values';
+import { fileProblem } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import { localDatabase } from './local-database.js';
 
@@ -102,7 +103,7 @@ function readSettingFile(setting: string, path: string): string {
   try {
     return decodeAsciiText(readFileSync(path));
   } catch (error) {
-    throw invalid(setting, `cannot read ${path}`, error);
+    throw invalid(setting, `cannot read ${path}: ${fileProblem(path, error)}`, error);
   }
 }
 

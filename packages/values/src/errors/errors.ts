@@ -2,14 +2,8 @@
 export type ValuesErrorDetail =
   /** The string is not a valid Go duration (`1h30m`, `250ms`). */
   | { readonly code: 'DURATION_INVALID'; readonly text: string }
-  /** The input uses a legacy code page or is binary. Lines and columns start at 1. */
-  | {
-      readonly code: 'ENCODING_INVALID';
-      readonly line: number;
-      readonly column: number;
-      /** Whether the input is not text at all, so that saving it with another encoding would not help. */
-      readonly isBinary?: true;
-    }
+  /** The input is neither UTF-8 nor UTF-16 with a byte order mark, or has a zero byte. Lines and columns start at 1. */
+  | { readonly code: 'ENCODING_INVALID'; readonly line: number; readonly column: number }
   /** The string is not a valid RFC 3339 timestamp. */
   | { readonly code: 'TIME_INVALID'; readonly text: string }
   /** Unknown flag or invalid value. The message is the same as in Go. */

@@ -6,6 +6,8 @@ export type { Member, MemberStatus, ProtocolRange } from '../member/member.js';
 export { REDACTED } from '../secret/secret.js';
 export { isSecretName } from '../secret/secret-name.js';
 export { wildcardMatcher } from '../text/wildcard.js';
+export { decodeExactText, hasByteOrderMark } from '../text/decode-text.js';
+export { readTextFile } from '../text/read-text-file.js';
 export { escapeHtml } from '../text/escape-html.js';
 export { patternSize } from '../pattern/pattern-size.js';
 export { checkOptions } from '../options/check-options.js';

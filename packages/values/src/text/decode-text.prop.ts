@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { decodeAsciiText, decodeText } from './decode-text.js';
+import { decodeText } from './decode-text.js';
 
 const line = fc.string({ unit: 'grapheme' }).map((text) => text.replaceAll(/[\r\n\0\ufeff]/g, ''));
 const lines = fc.array(line, { maxLength: 8 });
@@ -19,11 +19,11 @@ test('decodes a text correctly from every supported encoding', () => {
   );
 });
 
-test('detects ASCII text in UTF-16 without a byte order mark', () => {
+test('refuses ASCII text in UTF-16 without a byte order mark', () => {
   fc.assert(
     fc.property(fc.string({ unit: fc.constantFrom('a', 'Z', '{', '"', ' ', '\n', '=', '9'), minLength: 1 }), (text) => {
-      expect(decodeText(Buffer.from(text, 'utf16le'))).toBe(text);
-      expect(decodeText(Buffer.from(text, 'utf16le').swap16())).toBe(text);
+      expect(() => decodeText(Buffer.from(text, 'utf16le'))).toThrow('save it as UTF-8');
+      expect(() => decodeText(Buffer.from(text, 'utf16le').swap16())).toThrow('save it as UTF-8');
     }),
   );
 });
@@ -31,7 +31,6 @@ test('detects ASCII text in UTF-16 without a byte order mark', () => {
 test('returns a text or the position of an error for any bytes', () => {
   fc.assert(
     fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
-      expect(typeof decodeAsciiText(bytes)).toBe('string');
       let outcome: unknown;
       try {
         outcome = decodeText(bytes);

@@ -14,8 +14,6 @@ describe('decodeText', () => {
     ['UTF-8 with a byte order mark', utf8(`\ufeff${TEXT}`)],
     ['UTF-16 LE with a byte order mark', utf16le(`\ufeff${TEXT}`)],
     ['UTF-16 BE with a byte order mark', utf16be(`\ufeff${TEXT}`)],
-    ['UTF-16 LE', utf16le(TEXT)],
-    ['UTF-16 BE', utf16be(TEXT)],
     ['Windows line endings', utf8(TEXT.replaceAll('\n', '\r\n'))],
     ['classic Mac line endings', utf8(TEXT.replaceAll('\n', '\r'))],
     ['UTF-16 with Windows line endings', utf16le(`\ufeff${TEXT.replaceAll('\n', '\r\n')}`)],
@@ -50,9 +48,7 @@ describe('decodeText', () => {
     expect(() => decodeText(bytes)).toThrow(
       expect.objectContaining({
         detail: { code: 'ENCODING_INVALID', line, column },
-        message:
-          `line ${line}, column ${column} is not UTF-8: the text seems to use a legacy code page, ` +
-          'such as Windows-1252 or Shift-JIS; save it as UTF-8',
+        message: `line ${line}, column ${column} is not UTF-8; save it as UTF-8`,
       }),
     );
   });
@@ -60,38 +56,20 @@ describe('decodeText', () => {
   test.each([
     ['half a character at the end', utf16le('\ufeffab\n').subarray(0, -1), 'line 1, column 3 is not UTF-16'],
     ['a lone surrogate', utf16be('\ufeffab\n\ud800.'), 'line 2, column 1 is not UTF-16'],
-    [
-      'a program',
-      Buffer.from([0x7f, 0x45, 0x4c, 0x46, 2, 1, 1, 0, 0, 0, 0, 0]),
-      'line 1, column 5 is a control character: this is binary data, not text',
-    ],
-    [
-      'a picture',
-      Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0, 0, 0, 0x0d, 0x49]),
-      'line 3, column 1 is a control character: this is binary data, not text',
-    ],
-    ['a text with a zero byte', utf8('job "x" {\0'), 'line 1, column 10 is a control character'],
-    ['compressed data without zeros', Buffer.from([0x1f, 0x8b, 0x08, 0xff]), 'column 1 is a control character'],
-    [
-      'UTF-16 with few ASCII characters and no mark',
-      utf16le('ключ = значение'),
-      'column 10 is a zero byte, as in UTF-16 without a byte order mark; save it as UTF-8',
-    ],
-    ['UTF-32', utf32('\ufeffключ = 1\n'), 'line 1, column 1 is UTF-32; save it as UTF-8'],
-    [
-      'UTF-32 with the other byte order',
-      Buffer.from([0, 0, 0xfe, 0xff, 0, 0, 0, 0x61]),
-      'line 1, column 1 is UTF-32; save it as UTF-8',
-    ],
-    ['UTF-32 without a mark', utf32('a = "😀"\n'), 'line 1, column 1 is UTF-32; save it as UTF-8'],
+    ['a picture', Buffer.from([0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a, 0x1a, 0x0a, 0]), 'line 1, column 1 is not UTF-8'],
+    ['a text with a zero byte', utf8('job "x" {\0'), 'line 1, column 10 is a zero byte'],
+    ['UTF-16 LE without a mark', utf16le('a = 1'), 'line 1, column 2 is a zero byte'],
+    ['UTF-16 BE without a mark', utf16be('a = 1'), 'line 1, column 1 is a zero byte'],
+    ['UTF-32', utf32('\ufeffa = 1\n'), 'line 1, column 1 is a zero byte'],
   ])('rejects %s', (_what, bytes, message) => {
-    expect(() => decodeText(bytes)).toThrow(message);
+    expect(() => decodeText(bytes, { name: 'a.hcl' })).toThrow(new RegExp(`^a.hcl: ${message}.*; save it as UTF-8$`));
   });
 });
 
 test('ignores comments in an older code page if only ASCII matters', () => {
-  expect(decodeAsciiText(latin1('subject=Caf\u00e9\r\n-----BEGIN'))).toBe('subject=Caf\u00e9\n-----BEGIN');
+  expect(decodeAsciiText(latin1('subject=Caf\u00e9\r\n-----BEGIN'))).toBe('subject=Caf\ufffd\n-----BEGIN');
   expect(decodeAsciiText(utf16le('\ufeff13\r\n'))).toBe('13\n');
+  expect(() => decodeAsciiText(utf16le('13'))).toThrow('save it as UTF-8');
 });
 
 test('removes the byte order mark and unusual line endings from decoded text', () => {
@@ -109,12 +87,17 @@ describe('decodeTextStream', () => {
     return text;
   };
 
-  test.each([utf8(TEXT), utf8(`\ufeff${TEXT}`), utf16le(`\ufeff${TEXT}`), utf16be(TEXT)])(
+  test.each([utf8(TEXT), utf8(`\ufeff${TEXT}`), utf16le(`\ufeff${TEXT}`)])(
     'joins characters that are split between chunks (%#)',
     async (bytes) => {
       expect(await collected(bytes, 5)).toBe(TEXT);
     },
   );
+
+  test.each([
+    ['UTF-16 without a mark', utf16le('ab')],
+    ['a truncated last character', utf8('abcé').subarray(0, -1)],
+  ])('refuses %s', (_what, bytes) => expect(collected(bytes, 4)).rejects.toThrow('save it as UTF-8'));
 
   test('reports the line that is not UTF-8', async () => {
     await expect(collected(latin1('a\nb\nc\nd\ne\u00e9\n'), 4)).rejects.toThrow('line 5, column 2 is not UTF-8');

@@ -1,46 +1,33 @@
+import { getBOMEncoding } from '@exodus/bytes/encoding-lite.js';
 import type { ValuesErrorDetail } from '../errors/errors.js';
 import { SteppeError } from '../errors/steppe-error.js';
-import { encodingOf, findControl, isUtf32, mayBeUtf16 } from './text-encoding.js';
-
-/**
- * Decodes a text file from any editor. Supports UTF-8, and UTF-16 if a byte order mark or many zero bytes indicate it.
- * Removes the mark and converts line endings to `\n`.
- * @throws ENCODING_INVALID with the line, the column, the likely cause and a solution, because guessing a code page
- * would corrupt the text
- */
-export function decodeText(bytes: Uint8Array, { keepsLineEnds = false }: DecodeOptions = {}): string {
-  if (isUtf32(bytes)) throw invalid({ line: 1, column: 1 }, `is UTF-32${SAVE}`);
-  const encoding = encodingOf(bytes);
-  let text: string;
-  try {
-    text = new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch (error) {
-    throw undecodable(bytes, encoding, error);
-  }
-  if (text.includes('\0')) {
-    throw mayBeUtf16(bytes)
-      ? invalid(placeOf(text, text.indexOf('\0')), `is a zero byte, as in UTF-16 without a byte order mark${SAVE}`)
-      : binary(text);
-  }
-  return keepsLineEnds && text.includes('\n') ? withoutMark(text) : cleanText(text);
-}
 
 export interface DecodeOptions {
   /** Keeps `\r\n` unchanged, for files that embed others, such as scripts. Default: false. */
   readonly keepsLineEnds?: boolean;
+  /** The name of the file, with which the message of an error begins. */
+  readonly name?: string;
 }
 
 /**
- * Decodes text whose relevant parts are ASCII, such as keys, certificates and ids. Never fails, because all other
- * characters can only be in comments.
+ * Decodes a text file in UTF-8, or in UTF-16 with a byte order mark. Removes the mark and converts line endings to `\n`.
+ * @throws ENCODING_INVALID with the line and the column, because guessing another encoding would corrupt the text
  */
-export function decodeAsciiText(bytes: Uint8Array): string {
-  try {
-    return decodeText(bytes);
-  } catch {
-    return cleanText(new TextDecoder('latin1').decode(bytes));
-  }
+export function decodeText(bytes: Uint8Array, { keepsLineEnds = false, name }: DecodeOptions = {}): string {
+  const text = decodeExactText(bytes, name);
+  return keepsLineEnds && text.includes('\n') ? text : cleanText(text);
 }
+
+/** Decodes as {@link decodeText} does, but changes no line ending. @throws ENCODING_INVALID */
+export const decodeExactText = (bytes: Uint8Array, name?: string): string => decode(bytes, { fatal: true, name });
+
+/**
+ * Decodes text whose relevant parts are ASCII, such as keys and certificates. Invalid bytes become U+FFFD, because they can only
+ * be in comments.
+ * @throws ENCODING_INVALID for a zero byte
+ */
+export const decodeAsciiText = (bytes: Uint8Array, name?: string): string =>
+  cleanText(decode(bytes, { fatal: false, name }));
 
 /**
  * Decodes a text that arrives in chunks, such as standard input. Returns each part immediately and keeps its line
@@ -48,63 +35,67 @@ export function decodeAsciiText(bytes: Uint8Array): string {
  * @throws ENCODING_INVALID
  */
 export async function* decodeTextStream(chunks: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let decoder: InstanceType<typeof TextDecoder> | undefined;
+  let decoder: Decoder | undefined;
   let line = 1;
   for await (const chunk of chunks) {
-    decoder ??= new TextDecoder(encodingOf(chunk), { fatal: true });
-    try {
-      const text = decoder.decode(chunk, { stream: true });
-      line += text.split('\n').length - 1;
-      yield text;
-    } catch (error) {
-      throw undecodable(chunk, decoder.encoding, error, line);
-    }
+    decoder ??= createDecoder(chunk, true);
+    const text = decodeWith(decoder, chunk, { stream: true, line });
+    line += text.split('\n').length - 1;
+    yield text;
   }
+  if (decoder !== undefined) decodeWith(decoder, new Uint8Array(), { line });
 }
+
+/** Whether bytes declare that they are text. */
+export const hasByteOrderMark = (bytes: Uint8Array): boolean => getBOMEncoding(bytes) !== null;
 
 /** Removes a byte order mark and converts line endings to `\n`. */
 export function cleanText(text: string): string {
-  const own = withoutMark(text);
+  const own = text.startsWith('\ufeff') ? text.slice(1) : text;
   return own.includes('\r') ? own.replaceAll(/\r\n?/g, '\n') : own;
 }
 
-const withoutMark = (text: string): string => (text.startsWith('\ufeff') ? text.slice(1) : text);
+type Decoder = InstanceType<typeof TextDecoder>;
 
-const SAVE = '; save it as UTF-8';
-
-/** The error for bytes that are invalid in their apparent encoding. @param firstLine - line number of the first byte */
-function undecodable(bytes: Uint8Array, encoding: string, cause: unknown, firstLine = 1): Error {
-  const lenient = new TextDecoder(encoding).decode(bytes);
-  if (findControl(lenient) !== -1) return binary(lenient, firstLine, cause);
-  const problem =
-    encoding === 'utf-8'
-      ? 'is not UTF-8: the text seems to use a legacy code page, such as Windows-1252 or Shift-JIS'
-      : 'is not UTF-16, unlike the text before it';
-  return invalid(placeOf(lenient, lenient.indexOf('\ufffd'), firstLine), `${problem}${SAVE}`, cause);
+interface Part {
+  /** Whether more bytes follow. */
+  readonly stream?: boolean;
+  /** The line in which the bytes begin. */
+  readonly line?: number;
+  readonly name?: string | undefined;
 }
 
-/** The error for text with control characters that only occur in binary data. */
-function binary(text: string, firstLine = 1, cause?: unknown): Error {
-  const place = placeOf(text, findControl(text), firstLine);
-  return invalid({ ...place, isBinary: true }, 'is a control character: this is binary data, not text', cause);
+const createDecoder = (start: Uint8Array, fatal: boolean): Decoder =>
+  new TextDecoder(getBOMEncoding(start) ?? 'utf-8', { fatal });
+
+const decode = (bytes: Uint8Array, { fatal, ...part }: Part & { readonly fatal: boolean }): string =>
+  decodeWith(createDecoder(bytes, fatal), bytes, part);
+
+function decodeWith(decoder: Decoder, bytes: Uint8Array, { stream = false, ...part }: Part): string {
+  let text: string;
+  try {
+    text = decoder.decode(bytes, { stream });
+  } catch {
+    const [valid = ''] = new TextDecoder(decoder.encoding).decode(bytes).split('\ufffd', 1);
+    throw invalidAfter(valid, `is not ${decoder.encoding.toUpperCase()}`, part);
+  }
+  // ASCII in UTF-16 without a mark is valid UTF-8, with a zero beside each character.
+  const zero = text.indexOf('\0');
+  if (zero === -1) return text;
+  throw invalidAfter(
+    text.slice(0, zero),
+    'is a zero byte, as in binary data or UTF-16 without a byte order mark',
+    part,
+  );
 }
 
-interface Place {
-  readonly line: number;
-  /** In characters, starting at 1. */
-  readonly column: number;
-}
-
-function placeOf(text: string, index: number, firstLine = 1): Place {
-  const lines = cleanText(text.slice(0, index)).split('\n');
-  return { line: firstLine + lines.length - 1, column: Array.from(lines.at(-1) ?? '').length + 1 };
-}
-
-function invalid(
-  detail: Place & { readonly isBinary?: true },
-  problem: string,
-  cause?: unknown,
-): SteppeError<ValuesErrorDetail> {
-  const message = `line ${detail.line}, column ${detail.column} ${problem}`;
-  return new SteppeError({ code: 'ENCODING_INVALID', ...detail }, message, { cause });
+/** @param valid - the text before the problem */
+function invalidAfter(valid: string, problem: string, { line: first = 1, name }: Part): SteppeError<ValuesErrorDetail> {
+  const lines = cleanText(valid).split('\n');
+  const [line, column] = [first + lines.length - 1, Array.from(lines.at(-1) ?? '').length + 1];
+  const message = `line ${line}, column ${column} ${problem}; save it as UTF-8`;
+  return new SteppeError(
+    { code: 'ENCODING_INVALID', line, column },
+    name === undefined ? message : `${name}: ${message}`,
+  );
 }

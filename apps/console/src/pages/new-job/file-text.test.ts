@@ -21,7 +21,7 @@ test.each([
 });
 
 test('refuses binary and huge files', async () => {
-  await expect(readText(fileOf([0x89, 0x50]))).rejects.toThrow('"web.hcl" is not text');
-  await expect(readText(fileOf(utf16('job').flat()))).rejects.toThrow('"web.hcl" is not text');
+  await expect(readText(fileOf([0x89, 0x50]))).rejects.toThrow(/^web.hcl: .* save it as UTF-8$/);
+  await expect(readText(fileOf(utf16('job').flat()))).rejects.toThrow(/^web.hcl: .* save it as UTF-8$/);
   await expect(readText({ ...fileOf([]), size: 2 ** 30 })).rejects.toThrow('larger than 8 MiB');
 });

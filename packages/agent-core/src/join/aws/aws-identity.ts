@@ -1,6 +1,6 @@
 import type { JoinSettings } from '@steppe/config/internal';
 import { readAwsCredentials, type AwsCredentials } from '@steppe/runtime/internal';
-import { decodeText } from '@steppe/values';
+import { decodeAsciiText } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import * as v from 'valibot';
 import { explain, type CloudRequest, type CloudSession } from '../cloud-session.js';
@@ -46,7 +46,7 @@ export class AwsIdentity {
     const { access_key_id: accessKeyId, secret_access_key: secretAccessKey, session_token: token } = this.#settings;
     if (accessKeyId && secretAccessKey) return { accessKeyId, secretAccessKey, sessionToken: token };
     return (
-      readAwsCredentials(undefined, this.#session.environment, decodeText) ??
+      readAwsCredentials(undefined, this.#session.environment, decodeAsciiText) ??
       this.#fetchRole().catch(explain('found no access key, and no IAM role'))
     );
   }
@@ -68,7 +68,7 @@ export class AwsIdentity {
     if (url) {
       // The path is all that it takes to get the credentials.
       session.conceal(new URL(url).pathname.slice(1));
-      const token = tokenFile ? decodeText(await readFile(tokenFile)).trim() : givenToken;
+      const token = tokenFile ? decodeAsciiText(await readFile(tokenFile), tokenFile).trim() : givenToken;
       const headers = token ? { authorization: session.conceal(token) } : {};
       return session.fetchJson(ROLE, { url, headers, isLocal: true });
     }

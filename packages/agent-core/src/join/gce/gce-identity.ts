@@ -49,7 +49,7 @@ export async function fetchToken(credentialsFile: string | undefined, session: C
 }
 
 async function prepareGrant(file: string, session: CloudSession): Promise<CloudRequest> {
-  const credentials = decodeJson(CREDENTIALS, decodeText(await readFile(file)), { subject: file });
+  const credentials = decodeJson(CREDENTIALS, decodeText(await readFile(file), { name: file }), { subject: file });
   const url = credentials.token_uri;
   const post = (form: Record<string, string>): CloudRequest => ({
     url,

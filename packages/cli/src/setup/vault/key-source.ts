@@ -1,4 +1,5 @@
 import type { ConnectionOptions } from '@steppe/api/node';
+import { decodeAsciiText } from '@steppe/values';
 import { fileProblem } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import { UsageError } from '../../shared/command.js';
@@ -34,9 +35,11 @@ const httpUrl = (text: string): URL | undefined =>
 
 /** Leaves out everything else, such as a private key. */
 async function readCertificates(file: string): Promise<string> {
-  const text = await readFile(file, 'utf8').catch((error: unknown) => {
-    throw new Error(`Cannot read the CA of the JWKS URL from ${file}: ${fileProblem(file, error)}`);
-  });
+  const text = await readFile(file)
+    .then(decodeAsciiText)
+    .catch((error: unknown) => {
+      throw new Error(`Cannot read the CA of the JWKS URL from ${file}: ${fileProblem(file, error)}`);
+    });
   const certificates = text.match(CERTIFICATE);
   if (certificates === null) throw new Error(`${file} contains no certificate in PEM format`);
   return `${certificates.join('\n')}\n`;

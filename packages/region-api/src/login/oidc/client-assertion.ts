@@ -1,6 +1,6 @@
 import type { AuthMethodConfig, ClientAssertion } from '@steppe/domain/internal';
 import type { SigningKey } from '@steppe/state';
-import { errorMessage } from '@steppe/values';
+import { decodeAsciiText, errorMessage } from '@steppe/values';
 import { SignJWT } from 'jose';
 import {
   createHash,
@@ -74,7 +74,7 @@ async function readKeyId(settings: NonNullable<ClientAssertion['privateKey']>): 
 async function readPem(setting: string, path: string): Promise<string> {
   const stats = await stat(path);
   // Reading a pipe or a device may never end.
-  if (stats.isFile() && stats.size <= MAX_FILE_BYTES) return readFile(path, 'utf8');
+  if (stats.isFile() && stats.size <= MAX_FILE_BYTES) return decodeAsciiText(await readFile(path), setting);
   throw new Error(`${setting} is not a regular file of at most 1 MiB`);
 }
 

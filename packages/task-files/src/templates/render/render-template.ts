@@ -12,7 +12,7 @@ import {
   type TemplateData,
 } from '@steppe/template';
 import { decodeText, errorMessage } from '@steppe/values';
-import { parseExactJson } from '@steppe/values/internal';
+import { hasByteOrderMark, parseExactJson } from '@steppe/values/internal';
 import { stringsIn } from '../../calls/task-caller.js';
 import {
   isWrite,
@@ -74,8 +74,7 @@ export function renderParsed(template: Template, request: RenderRequest): Render
 function decodeSource(source: RenderRequest['source']): string {
   if (typeof source === 'string') return source;
   // A byte order mark names the encoding. Other bytes stay as they are.
-  const hasByteOrderMark = /^(efbbbf|fffe|feff)/.test(Buffer.from(source.subarray(0, 3)).toString('hex'));
-  return hasByteOrderMark ? decodeText(source, { keepsLineEnds: true }) : textFromBytes(source);
+  return hasByteOrderMark(source) ? decodeText(source, { keepsLineEnds: true }) : textFromBytes(source);
 }
 
 /** Answers the requests of one rendering from the data that came with it. */
