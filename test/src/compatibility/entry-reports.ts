@@ -1,13 +1,25 @@
-import { isAbsolute } from 'node:path';
+import { readFileSync } from 'node:fs';
+import { isAbsolute, join } from 'node:path';
+import { root as checkout, workspaceDirs } from '../workspace/workspace-dirs.js';
 import { ApiReport, keyOf, type PublicName } from './api-report.js';
 import { DeclarationGraph, type Origin } from './declaration-graph.js';
 import { readEntries, exportsOf } from './surface.js';
 
+interface Manifest {
+  readonly name: string;
+  readonly private?: boolean;
+}
+
 const FACADE = '@steppe/extension';
 
-/** Entries that the compatibility promise does not cover. */
+const PRIVATE_PACKAGES = workspaceDirs
+  .map((directory) => JSON.parse(readFileSync(join(checkout, directory, 'package.json'), 'utf8')) as Manifest)
+  .filter((manifest) => manifest.private === true)
+  .map(({ name }) => name);
+
+/** Whether users cannot import an entry, or should not. */
 export const isPrivate = (entry: string): boolean =>
-  ['@steppe/testing', '@steppe/consul/di', '@steppe/dns/di'].includes(entry) || entry.endsWith('/internal');
+  entry.endsWith('/internal') || PRIVATE_PACKAGES.includes(entry.split('/', 2).join('/'));
 
 /** The declarations of each public entry of a built checkout, by the name of their report. */
 export function entryReports(root: string): ReadonlyMap<string, string> {

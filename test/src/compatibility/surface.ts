@@ -95,7 +95,7 @@ export const exportsOf = (root: string): Surface['exports'] =>
 
 function readNames(path: string): readonly string[] {
   const text = readFileSync(path, 'utf8');
-  const included = Array.from(text.matchAll(/^export \* from '(\.[^']*)\.js'/gm), ([, file]) =>
+  const included = Array.from(text.matchAll(/^export (?:type )?\* from '(\.[^']*)\.js'/gm), ([, file]) =>
     readNames(join(dirname(path), `${file}.d.ts`)),
   );
   return [...exportedNames(text), ...included.flat()];

@@ -4,16 +4,13 @@ import { mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
 import { DOCUMENTS } from './documents.js';
-import { README_EXAMPLES, type ReadmeExample } from './readme-examples.js';
+import { README_EXAMPLES, RUNNABLE_EXAMPLES, withoutTimes, type ReadmeExample } from './readme-examples.js';
 
 const COMPILER_OPTIONS = { strict: true, skipLibCheck: true, target: 'ES2023', module: 'NodeNext', types: ['node'] };
 
 const project = createTempDirectory();
 const programs: Program[] = [];
 let compiler: Program;
-
-/** Replaces times, which differ between runs. */
-const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME');
 
 beforeAll(async () => {
   mkdirSync(join(project, 'node_modules/@steppe'), { recursive: true });
@@ -52,8 +49,4 @@ test('the examples of all READMEs compile in strict mode', async () => {
   expect([await compiler.exit, compiler.output]).toEqual([0, '']);
 });
 
-// These need an agent, so interop/api-client and deploy/deploy run them.
-test.each(README_EXAMPLES.filter(({ name }) => name !== 'api' && name !== 'apps'))(
-  'the example of $name prints what its README shows',
-  expectOutput,
-);
+test.each(RUNNABLE_EXAMPLES)('the example of $name prints what its README shows', expectOutput);

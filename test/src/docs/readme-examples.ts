@@ -37,3 +37,11 @@ export const README_EXAMPLES: readonly ReadmeExample[] = workspaceDirs
   .filter((directory) => /^(?:packages|apps)\//.test(directory) && directory !== 'packages/cli')
   .map(readExample)
   .filter(({ program }) => program !== '');
+
+/** The other two need an agent, so interop/api-client and deploy/deploy run them. */
+export const RUNNABLE_EXAMPLES: readonly ReadmeExample[] = README_EXAMPLES.filter(
+  ({ name }) => name !== 'api' && name !== 'apps',
+);
+
+/** Replaces times, which differ between runs. */
+export const withoutTimes = (text: string): string => text.replaceAll(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME');
