@@ -779,9 +779,6 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
-      '@steppe/vault':
-        specifier: workspace:*
-        version: link:../vault
       '@valibot/to-json-schema':
         specifier: 1.8.1
         version: 1.8.1(valibot@1.6.0(typescript@7.0.2))
@@ -813,6 +810,9 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      '@steppe/vault':
+        specifier: workspace:*
+        version: link:../vault
       '@steppe/workstation':
         specifier: workspace:*
         version: link:../workstation
@@ -968,6 +968,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -975,12 +978,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      inversify:
-        specifier: 8.2.3
-        version: 8.2.3(reflect-metadata@0.2.2)
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
 
   packages/dns:
     dependencies:
@@ -1725,6 +1722,9 @@ importers:
       '@steppe/values':
         specifier: workspace:*
         version: link:../values
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
       valibot:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
@@ -1732,12 +1732,6 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
-      inversify:
-        specifier: 8.2.3
-        version: 8.2.3(reflect-metadata@0.2.2)
-      reflect-metadata:
-        specifier: 0.2.2
-        version: 0.2.2
 
   packages/workstation:
     dependencies:

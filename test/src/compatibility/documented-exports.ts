@@ -10,6 +10,13 @@ type Exports = Surface['exports'];
 const FENCE = /^ *(`{3,}).*\n([^]*?)^ *\1 *$/gm;
 const ENTRY = String.raw`['"](@steppe/[\w/-]+|steppe(?:/worker)?)['"]`;
 const ALIASES: Readonly<Record<string, string>> = { steppe: '@steppe/server', 'steppe/worker': '@steppe/worker' };
+/** The docs describe these names as a group, as in "each built-in driver has its own token", instead of listing them. */
+const GROUPS: Readonly<Record<string, RegExp>> = {
+  '@steppe/client/di': /^Default|(?:Driver|Fingerprinter)$/,
+  '@steppe/domain': /^(?:en|de)code(?:Acl|OneTimeToken|Node)/,
+  '@steppe/gossip/simulation': /./,
+  '@steppe/http/schema': /./,
+};
 
 const read = (path: string): string => readFileSync(join(root, path), 'utf8');
 const withoutComments = (code: string): string => code.replaceAll(/\/\*[^]*?\*\/|^\s*\/\/.*$/gm, '');
@@ -31,9 +38,9 @@ export function findDocumentedExports(exports: Exports): Exports {
       for (const entry of candidates.find((list) => list.length > 0) ?? []) shown.add(`${entry} ${name}`);
     }
   }
-  return Object.fromEntries(
-    entries.map((entry) => [entry, (exports[entry] ?? []).filter((name) => shown.has(`${entry} ${name}`))]),
-  );
+  const shownOf = (entry: string): readonly string[] =>
+    (exports[entry] ?? []).filter((name) => shown.has(`${entry} ${name}`) || GROUPS[entry]?.test(name));
+  return Object.fromEntries(entries.map((entry) => [entry, shownOf(entry)]));
 }
 
 /** Returns `ENTRY NAME` for each import. */

@@ -25,13 +25,18 @@ const needed = new Map<string, Origin>();
 function need(origin: Origin | undefined): void {
   if (origin !== undefined && !needed.has(keyOf(origin))) needed.set(keyOf(origin), origin);
 }
-for (const shown of [documented, ...readRecords().map(([, record]) => record.exports)])
-  for (const [entry, names] of Object.entries(shown))
-    if (entries.has(entry)) for (const name of names) need(originOf(entry, name));
+// A name counts for every entry that has it, because `@steppe/agent` and the apps offer their own forms of some.
+const shown = new Set(
+  [documented, ...readRecords().map(([, record]) => record.exports)].flatMap((each) => Object.values(each).flat()),
+);
+const all = Object.keys(documented).flatMap((entry) => (exports[entry] ?? []).map((name) => ({ entry, name })));
+for (const { entry, name } of all) if (shown.has(name)) need(originOf(entry, name));
 for (const origin of needed.values()) if (isAbsolute(origin.module)) referencesOf(origin).forEach(need);
 
-for (const entry of Object.keys(documented))
-  for (const name of exports[entry] ?? []) {
-    const origin = originOf(entry, name);
-    if (origin === undefined || !needed.has(keyOf(origin))) process.stdout.write(`${entry} ${name}\n`);
-  }
+for (const { entry, name } of all) {
+  const origin = originOf(entry, name);
+  const isNeeded = shown.has(name) || (origin !== undefined && needed.has(keyOf(origin)));
+  if (!isNeeded)
+    process.stdout.write(`${entry} ${name}
+`);
+}

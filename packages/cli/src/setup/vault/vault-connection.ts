@@ -2,7 +2,7 @@ import { defaultAgentConfig } from '@steppe/config';
 import { completeVault, vaultTlsWarnings, vaultUrl } from '@steppe/config/internal';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { SystemClock } from '@steppe/runtime';
-import { causeOf, VaultClient, VaultRefusal, type VaultApi, type VaultRequest } from '@steppe/vault/internal';
+import { causeOf, VaultClient, VaultRefusal, type VaultApi, type VaultRequest } from '#vault-client';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import * as v from 'valibot';

@@ -1,1 +1,0 @@
-export { CsiCallError } from './plugin-client/call-error.js';
