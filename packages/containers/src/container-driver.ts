@@ -29,6 +29,7 @@ import { ImageCollector } from './images/image-collector.js';
 import { ImagePrefetcher } from './images/image-prefetcher.js';
 import { Images } from './images/images.js';
 import { ContainerLogs } from './logs/container-logs.js';
+import { migrateContainerRecord } from './migrations/migrate-container-record.js';
 import { EngineGroupNetworks } from './networks/engine-group-networks.js';
 import { containerRequest, type ContainerRequest } from './request/container-request.js';
 import { logConfig, logFileBytes } from './request/log-config.js';
@@ -76,6 +77,8 @@ interface StartedTask extends ContainerRecord {
   /** The pid of its main process; 0 if it is unknown. */
   readonly pid: number;
 }
+
+type TaskLocation = Pick<TaskStart, 'taskFolder' | 'before' | 'onUnreadableRecord'>;
 
 /** The stored handle of a running task. */
 const HANDLE = v.object({
@@ -144,7 +147,7 @@ export class ContainerDriver implements TaskDriver {
 
   async start(task: TaskStart): Promise<RunningTask> {
     const asked = this.#options.readSettings(task.config, task);
-    const stateFile = this.#createStateFile(task).importLegacy([task.before?.['containerId']]);
+    const stateFile = this.#openStateFile(task);
     const found = task.before === undefined ? undefined : await this.#find(task, stateFile);
     if (found !== undefined) return found;
     await this.#deps.health.completeAbilities();
@@ -167,17 +170,17 @@ export class ContainerDriver implements TaskDriver {
       if (this.#options.plugin.gc.container) this.#leftovers.add(containerId);
       return undefined;
     }
-    this.#createStateFile(task).importLegacy([containerId, task.before?.['containerId']]);
+    this.#openStateFile(task, containerId);
     return this.#resume(task, { containerId, name: containerName(task), imageId, network });
   }
 
   async find(task: TaskStart): Promise<RunningTask | undefined> {
     if (!(await waitForEngine(task, this.#deps))) return undefined;
-    return this.#find(task, this.#createStateFile(task).importLegacy([task.before?.['containerId']]));
+    return this.#find(task, this.#openStateFile(task));
   }
 
   async clear(taskDir: string): Promise<void> {
-    const record = new ContainerStateFile(taskDir, this.name).importLegacy([]).read();
+    const record = this.#openStateFile({ taskFolder: taskDir }).read();
     if (record !== undefined && record.exit === undefined)
       await this.#deps.engine.remove(record.containerId || record.name);
   }
@@ -203,8 +206,16 @@ export class ContainerDriver implements TaskDriver {
     this.#collector.close();
   }
 
-  #createStateFile({ taskFolder, onUnreadableRecord }: TaskStart): ContainerStateFile {
+  #createStateFile({ taskFolder, onUnreadableRecord }: TaskLocation): ContainerStateFile {
     return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
+  }
+
+  /** For the first access to the records of a task. @param ofHandle - the ID of the container that is being recovered */
+  #openStateFile(task: TaskLocation, ofHandle?: string): ContainerStateFile {
+    const stateFile = this.#createStateFile(task);
+    const knownIds = [ofHandle, task.before?.['containerId']];
+    migrateContainerRecord({ taskDir: task.taskFolder, driver: this.name, knownIds }, stateFile);
+    return stateFile;
   }
 
   async #launch(task: TaskStart, asked: TaskSettings, stateFile: ContainerStateFile): Promise<RunningTask> {

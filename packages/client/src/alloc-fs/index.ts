@@ -5,7 +5,7 @@
  */
 export { Directory, Entry, openBelow, using } from './directory.js';
 export type { DescendOptions, EntryName, FileOwner } from './directory.js';
-export { readLegacyRecord } from './legacy-records.js';
+export { readTaskDirRecord } from '../migrations/task-dir-records.js';
 export { listNamesSync } from './listing.js';
 export { isMountedFile, recordMountedFile } from './mounted-files.js';
 export { PinnedMounts } from './pinned-mounts.js';

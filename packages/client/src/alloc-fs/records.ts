@@ -1,8 +1,8 @@
 import { basename, dirname, join } from 'node:path';
 
 /**
- * Name of the agent's private directory next to the allocations. Earlier releases also kept one in each task directory,
- * so the name stays reserved there.
+ * Name of the agent's private directory next to the allocations. The name is also reserved in each task
+ * directory, because `migrations/` reads records from there.
  */
 export const OWN_FOLDER = '.steppe';
 

@@ -31,7 +31,6 @@ import type { ExecContext } from './commands/exec-context.js';
 import { ProcessDriver } from './process-driver.js';
 import { processAbilities, workDir } from './raw-exec-driver.js';
 import { networkLauncher, prepareProcessNetwork } from './resolver-file.js';
-import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
 /** Paths of the helper programs; default: the installed ones. */
@@ -74,7 +73,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
 
   constructor({ cgroups, clock, programs, options = nodeDriverOptions(), sandbox = execOptions() }: NodeDriverDeps) {
     const installed = (): NodePrograms => programs ?? installedPrograms();
-    super(new SupervisedTasks({ clock, program: () => installed().supervisor }));
+    super({ clock, program: () => installed().supervisor });
     this.#cgroups = cgroups;
     this.#clock = clock;
     this.#programs = installed;

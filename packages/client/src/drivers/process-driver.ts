@@ -1,6 +1,7 @@
+import { MigratingTasks } from '../migrations/migrating-tasks.js';
 import type { ExecContext } from './commands/exec-context.js';
 import { execInTask } from './commands/exec-in-task.js';
-import type { SupervisedTasks } from './supervisor/supervised-task.js';
+import type { SupervisedTasks, SupervisedTasksDeps } from './supervisor/supervised-task.js';
 import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from './task-driver.js';
 
 /**
@@ -9,8 +10,8 @@ import type { RunningTask, TaskCommand, TaskDriver, TaskStart } from './task-dri
 export abstract class ProcessDriver implements Pick<TaskDriver, 'recover' | 'find' | 'clear'> {
   protected readonly tasks: SupervisedTasks;
 
-  protected constructor(tasks: SupervisedTasks) {
-    this.tasks = tasks;
+  protected constructor(deps: SupervisedTasksDeps) {
+    this.tasks = new MigratingTasks(deps);
   }
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {

@@ -16,7 +16,6 @@ import { driverProgram } from './program.js';
 import { PLAIN_DRIVER, type DriverAbilities } from './alloc-context.js';
 import { userSwitch } from '../host/system-tools.js';
 import { networkLauncher, prepareProcessNetwork } from './resolver-file.js';
-import { SupervisedTasks } from './supervisor/supervised-task.js';
 import type { SupervisorDeps } from './supervisor/supervisor-client.js';
 import type { RunningTask, TaskDriver, TaskStart } from './task-driver.js';
 
@@ -64,7 +63,7 @@ export class RawExecDriver extends ProcessDriver implements TaskDriver {
   readonly #cgroups: TaskCgroups | undefined;
 
   constructor(options: RawExecOptions, { cgroups, clock, program }: ProcessDriverDeps) {
-    super(new SupervisedTasks({ clock, program: () => program ?? driverProgram('task-supervisor') }));
+    super({ clock, program: () => program ?? driverProgram('task-supervisor') });
     this.#options = options;
     this.#cgroups = cgroups;
   }

@@ -6,6 +6,7 @@ import { AllocParents } from '../alloc-fs/alloc-parents.js';
 import { removePath } from '../alloc-fs/remove-tree.js';
 import { SecretsMounts } from '../alloc-fs/secrets-mounts.js';
 import { createStateDirectory, type NodeIdentity } from '../identity/node-identity.js';
+import { chooseAllocParents } from '../migrations/former-alloc-dir.js';
 import type { ClientRuntimeOptions } from '../options.js';
 
 export interface NodeStorageDeps {
@@ -78,11 +79,11 @@ export class NodeStorage {
       // Short, because the path of a socket in it has at most 107 bytes.
       return new AllocParents(join(tmpdir(), `steppe-${identity.id.slice(0, 8)}`));
     }
-    const [wanted, legacy] = [join(dataFolder ?? stateFolder, 'alloc'), join(stateFolder, 'alloc')];
-    const parents = new AllocParents(wanted, { legacy, mayHaveForeign: true });
-    if (parents.isHeldBack) {
+    const [wanted, former] = [join(dataFolder ?? stateFolder, 'alloc'), join(stateFolder, 'alloc')];
+    const { parents, isHeldBack } = chooseAllocParents(wanted, former);
+    if (isHeldBack) {
       logger.warn('allocations stay in the directory of an earlier release', {
-        directory: legacy,
+        directory: former,
         reason: `ephemeral disks cannot be moved to ${wanted}`,
         fix: 'set client.alloc_dir to it, or drain the node, collect its allocations and restart the agent',
       });

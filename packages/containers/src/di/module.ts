@@ -20,8 +20,8 @@ export const containersModule = new ContainerModule(({ bind }) => {
       bind(builtIn),
       { agent: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
       ({ agent, options: { environment = {}, stateFolder }, ...deps }) => {
-        const legacy = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
-        const config = agent.plugin.find((block) => block.name === name)?.config ?? legacy;
+        const ofOptions = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
+        const config = agent.plugin.find((block) => block.name === name)?.config ?? ofOptions;
         return create({ config, environment, stateFolder }, deps);
       },
     );

@@ -1,16 +1,14 @@
-import { readLegacyRecord, recordsDirectory } from '@steppe/client/files';
-import { lenient, tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
+import { recordsDirectory } from '@steppe/client/files';
+import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { makeDirectoryDurablySync, replaceFileSync } from '@steppe/runtime/internal';
-import { isObject } from '@steppe/values/internal';
 import { existsSync, linkSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { join } from 'node:path';
 import * as v from 'valibot';
 import type { LogPositions } from '../logs/container-logs.js';
-import { containerName } from '../request/names.js';
 
 const { flag, number, object, optional, text } = lenient;
 
-const CONTAINER_RECORD = v.object({
+export const CONTAINER_RECORD = v.object({
   /** Empty while the engine creates it. */
   containerId: v.string(),
   name: text,
@@ -28,7 +26,7 @@ const LOG_POSITION = object({
   isPartial: flag,
   file: object({ number, size: number }),
 });
-const LOGS_RECORD = v.object({ containerId: v.string(), stdout: LOG_POSITION, stderr: LOG_POSITION });
+export const LOGS_RECORD = v.object({ containerId: v.string(), stdout: LOG_POSITION, stderr: LOG_POSITION });
 
 /** More than any record of log positions, and not more than a disk writes at once. */
 const LOGS_RECORD_BYTES = 512;
@@ -53,26 +51,6 @@ export class ContainerStateFile {
   /** `undefined` if this driver never started the task. */
   read(): ContainerRecord | undefined {
     return this.#read('container', CONTAINER_RECORD);
-  }
-
-  /**
-   * Imports the state that an earlier release kept in the task's directory. The job could have forged it, so the
-   * container is looked up by name, unless the agent's own records confirm its id.
-   */
-  importLegacy(knownIds: readonly unknown[]): this {
-    const legacy = (name: string): unknown => readLegacyRecord(this.#taskDir, basename(this.#path(name)));
-    const claimed = tryDecodeValue(CONTAINER_RECORD, legacy('container'));
-    if (claimed === undefined || this.read() !== undefined) return this;
-    const name = containerName({ taskName: basename(this.#taskDir), allocId: basename(dirname(this.#taskDir)) });
-    const byName = claimed.exit === undefined ? '' : name;
-    const logs = legacy('logs');
-    if (isObject(logs)) this.#write('logs', logs);
-    this.write({
-      ...claimed,
-      name,
-      containerId: knownIds.includes(claimed.containerId) ? claimed.containerId : byName,
-    });
-    return this;
   }
 
   /** Writes files that the container mounts, such as its `/etc/hosts`. @param files - content by name */

@@ -105,22 +105,8 @@ export function enterNamespaces(
   ];
 }
 
-/**
- * Command prefix that enters a task of an earlier release, which has no second root. `nsenter` itself changes the user,
- * so no privileged program comes from the task's root. The command has no capabilities, and its shell no job control.
- */
-export const enterLegacyTask = (waitingShell: number, { uid, gid, groups }: ProcessUser): readonly string[] => [
-  'setpriv',
-  '--no-new-privs',
-  `--regid=${gid}`,
-  `--groups=${groups.join(',')}`,
-  '--',
-  ...nsenter(waitingShell),
-  `--setuid=${uid}`,
-  '--',
-];
-
-const nsenter = (pid: number): readonly string[] => [
+/** Command prefix that enters the namespaces and the root of a process. */
+export const nsenter = (pid: number): readonly string[] => [
   'nsenter',
   `--target=${pid}`,
   '--mount',

@@ -14,22 +14,16 @@ import type { DriverConfig } from '../driver-config.js';
 import { ProcessDriver } from '../process-driver.js';
 import { resolveProcessUser } from '../process-user.js';
 import { driverProgram } from '../program.js';
-import { SupervisedTasks, type TaskCommand as MainCommand } from '../supervisor/supervised-task.js';
+import type { TaskCommand as MainCommand } from '../supervisor/supervised-task.js';
 import { SYSTEM_PATH, TOOL_PATH } from '../../host/system-tools.js';
 import { readText } from '../../host/text-reader.js';
+import { enterSingleRoot } from '../../migrations/single-root.js';
 import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
 import type { TaskRoot } from './find-in-root.js';
-import {
-  confine,
-  createNamespaces,
-  enterLegacyTask,
-  enterNamespaces,
-  REQUIRE_TOOLS,
-  type Confinement,
-} from './isolated-command.js';
+import { confine, createNamespaces, enterNamespaces, REQUIRE_TOOLS, type Confinement } from './isolated-command.js';
 import { ownBinds, rootDirScript, volumeBinds, type TaskBind } from './root-dir.js';
 import { SeccompLoader } from './seccomp-loader.js';
 import { SystemView } from './system-view.js';
@@ -67,13 +61,11 @@ export abstract class SandboxDriver extends ProcessDriver {
   #canIsolate = false;
 
   constructor(options: ExecOptions, { cgroups, clock, program }: ExecDriverDeps) {
-    super(
-      new SupervisedTasks({
-        clock,
-        program: () => program ?? driverProgram('task-supervisor'),
-        mainProcess: findMainProcess,
-      }),
-    );
+    super({
+      clock,
+      program: () => program ?? driverProgram('task-supervisor'),
+      mainProcess: findMainProcess,
+    });
     this.#options = options;
     this.#cgroups = cgroups;
     this.#clock = clock;
@@ -160,13 +152,9 @@ export abstract class SandboxDriver extends ProcessDriver {
     const shell = await waitForIsolatedShell(pid, this.#clock);
     if (shell === undefined) throw refused('the task has just ended');
     const common = { env: task.env, cgroup: this.#cgroups.planFor(task) };
-    if (this.tasks.isImported(task)) {
-      const { user, workDirectory } = confinement;
-      if (user === undefined || user.uid === 0) {
-        throw refused('cannot safely exec into a root task started by an earlier release; restart the task');
-      }
-      return { ...common, launcher: [...filter, ...enterLegacyTask(shell, user)], folder: workDirectory };
-    }
+    const singleRoot = enterSingleRoot(task, shell, confinement.user);
+    if (singleRoot !== undefined)
+      return { ...common, launcher: [...filter, ...singleRoot], folder: confinement.workDirectory };
     const { launcher, prefix } = confine(confinement, { hasChrootEnv: this.#options.chrootEnv !== undefined });
     const title = taskProcessTitle('command', task);
     return {

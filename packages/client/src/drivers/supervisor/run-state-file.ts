@@ -103,7 +103,7 @@ export class RunStateFile {
 
   #readText(name: string): string {
     try {
-      // The shim's file may have come from the task's directory, where an earlier release kept it.
+      // The shim's file may have been migrated from the task's directory, so it need not be a regular file.
       const file = using(Directory.open(this.folder), (directory) => directory.entry(name));
       return using(file, () => readRegularSync(file, MAX_STATE_BYTES)).toString();
     } catch {

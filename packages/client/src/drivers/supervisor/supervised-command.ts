@@ -68,7 +68,7 @@ export interface RunRecord extends ProcessId {
   readonly user?: ProcessUser | undefined;
   readonly cgroup?: CgroupPlan | undefined;
   readonly heartbeatMs: number;
-  /** Whether an earlier release has started the run. */
+  /** Whether `migrateRunRecord` has written this record. */
   readonly isImported?: boolean;
 }
 

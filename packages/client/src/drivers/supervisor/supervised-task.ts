@@ -10,9 +10,7 @@ import { handOver } from '../hand-over.js';
 import { usageOfGroup } from '../process-usage.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage } from '../task-driver.js';
 import type { ProcessNetwork } from '../resolver-file.js';
-import { exitOfLegacyRun, findLegacyRuns, isLegacyRun, type LegacyRun } from './legacy-task.js';
 import { enterNetwork } from './enter-network.js';
-import { importLegacyRunState, legacyExit } from './legacy-run-state.js';
 import { findChild, signalProcess } from './process-group.js';
 import { RunStateFile } from './run-state-file.js';
 import type { RunRecord, SupervisedCommand } from './supervised-command.js';
@@ -40,10 +38,10 @@ export interface TaskCommand {
   readonly notes?: readonly string[];
 }
 
-type Handle = Pick<RunRecord, 'run' | 'pid' | 'start' | 'boot'>;
+export type Handle = Pick<RunRecord, 'run' | 'pid' | 'start' | 'boot'>;
 
 /** Values that identify a task on disk. */
-type TaskLocation = Pick<TaskStart, 'taskFolder' | 'before'> &
+export type TaskLocation = Pick<TaskStart, 'taskFolder' | 'before'> &
   Partial<Pick<TaskStart, 'logFolder' | 'onUnreadableRecord' | 'report'>>;
 
 const MIB = 1_024 * 1_024;
@@ -63,7 +61,6 @@ export class SupervisedTasks {
   readonly #supervisors: Supervisors;
   readonly #mainProcess: (shim: number) => number | undefined;
   readonly #clock: Clock;
-  #legacy: ReadonlyMap<string, LegacyRun> | undefined;
 
   constructor({ mainProcess = findChild, ...deps }: SupervisedTasksDeps) {
     this.#supervisors = new Supervisors(deps);
@@ -76,8 +73,6 @@ export class SupervisedTasks {
    * DRIVER_START_FAILED
    */
   async start(task: TaskStart, command: TaskCommand): Promise<RunningTask> {
-    const legacy = this.#findLegacy(task);
-    if (legacy !== undefined) return legacy;
     const stateFile = stateFileOf(task);
     if (command.user !== undefined) await handOver(task.taskFolder, command.user);
     try {
@@ -93,17 +88,10 @@ export class SupervisedTasks {
 
   /** Recovers a task; `undefined` if no trace of it is left. */
   recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): RunningTask | undefined {
-    if (!isLegacyRun(handle)) {
-      const known = handle as unknown as Handle;
-      // Without its state file the task cannot be adopted, and it must not overlap with its next run.
-      if (stateFileOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
-      return this.find(task, known);
-    }
-    const exists = isSameProcess(handle.supervisor) || isSameProcess(handle);
-    if (!exists && (stateFileOf(task).read() !== undefined || legacyExit(task.taskFolder) === undefined)) {
-      return undefined;
-    }
-    return this.#superviseLegacyTask(handle, task);
+    const known = handle as unknown as Handle;
+    // Without its state file the task cannot be adopted, and it must not overlap with its next run.
+    if (stateFileOf(task).read()?.pid !== known.pid && isSameProcess(known)) killGroup(known.pid, 'SIGKILL');
+    return this.find(task, known);
   }
 
   /**
@@ -114,16 +102,11 @@ export class SupervisedTasks {
   find(task: TaskLocation, handle?: Handle): RunningTask | undefined {
     const stateFile = stateFileOf(task);
     const record = stateFile.read();
-    if (record === undefined) return handle === undefined ? this.#findLegacy(task) : undefined;
+    if (record === undefined) return undefined;
     if (record.run !== (handle?.run ?? record.run) || record.run === runBefore(task)) return undefined;
     // A supervisor that is still running knows the exit status.
     const isKnown = isSameProcess(record) || stateFile.exit() !== undefined || isSameProcess(record.supervisor);
     return isKnown ? this.#superviseTask(task, record) : undefined;
-  }
-
-  /** Whether an earlier release has started the latest run of a task. */
-  isImported(task: TaskLocation): boolean {
-    return stateFileOf(task).read()?.isImported === true;
   }
 
   /** Stops the task in a directory whose allocation no longer exists. */
@@ -150,29 +133,14 @@ export class SupervisedTasks {
     );
   }
 
-  #findLegacy(task: TaskLocation): RunningTask | undefined {
-    // One scan is enough, because no new legacy tasks are started.
-    this.#legacy ??= findLegacyRuns();
-    const found = this.#legacy.get(task.taskFolder);
-    return found !== undefined && isSameProcess(found) ? this.#superviseLegacyTask(found, task) : undefined;
-  }
-
-  #superviseLegacyTask(handle: LegacyRun, task: TaskLocation): RunningTask {
-    const clock = this.#clock;
-    return new SupervisedTask(handle, { clock, exit: exitOfLegacyRun(handle, task, { clock }) });
-  }
-
   /** All allocations in the same allocation directory share one supervisor. */
   #supervisorOf({ taskFolder }: TaskLocation): SupervisorClient {
     return this.#supervisors.at(privateDirectory(dirname(dirname(taskFolder))));
   }
 }
 
-function stateFileOf(task: TaskLocation): RunStateFile {
-  const stateFile = new RunStateFile(recordsDirectory(task.taskFolder), task.onUnreadableRecord);
-  importLegacyRunState(task, stateFile);
-  return stateFile;
-}
+export const stateFileOf = (task: TaskLocation): RunStateFile =>
+  new RunStateFile(recordsDirectory(task.taskFolder), task.onUnreadableRecord);
 
 function runBefore({ before }: TaskLocation): string | undefined {
   if (before === undefined) return undefined;
@@ -225,7 +193,8 @@ interface SupervisedTaskDeps {
   readonly mainProcess?: () => number | undefined;
 }
 
-class SupervisedTask implements RunningTask {
+/** A task whose processes form a group, and whose end a supervisor reports. */
+export class SupervisedTask implements RunningTask {
   readonly handle: Readonly<Record<string, unknown>>;
   readonly exit: Promise<TaskExit>;
   readonly notes: readonly string[];
@@ -236,7 +205,7 @@ class SupervisedTask implements RunningTask {
   readonly #mainProcess: () => number | undefined;
 
   constructor(
-    handle: Handle | LegacyRun,
+    handle: Handle | ProcessId,
     { clock, exit, notes = [], forkWatch, shim, mainProcess = () => undefined }: SupervisedTaskDeps,
   ) {
     this.handle = { ...handle };

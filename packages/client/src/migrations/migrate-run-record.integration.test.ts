@@ -4,20 +4,20 @@ import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { recordsDirectory } from '../../alloc-fs/records.js';
-import { importLegacyRunState } from './legacy-run-state.js';
-import { RunStateFile } from './run-state-file.js';
+import { recordsDirectory } from '../alloc-fs/records.js';
+import { migrateRunRecord } from './migrate-run-record.js';
+import { RunStateFile } from '../drivers/supervisor/run-state-file.js';
 
 const testOnLinux = skipUnless(test, process.platform === 'linux', 'needs Linux');
 const OWN_CGROUP = '/sys/fs/cgroup/memory/nomad/a1.web';
 
 let directory = '';
-let legacy = '';
+let former = '';
 let child: ChildProcess | undefined;
 beforeEach(() => {
   directory = createTempDirectory();
-  legacy = join(directory, 'a1/web/.steppe');
-  mkdirSync(legacy, { recursive: true });
+  former = join(directory, 'a1/web/.steppe');
+  mkdirSync(former, { recursive: true });
 });
 afterEach(() => {
   child?.kill('SIGKILL');
@@ -32,15 +32,15 @@ function holding(file: string) {
 }
 
 function imported(record: object): RunStateFile {
-  writeFileSync(join(legacy, 'run.json'), JSON.stringify({ run: 'r1', ...record }));
+  writeFileSync(join(former, 'run.json'), JSON.stringify({ run: 'r1', ...record }));
   const taskDirectory = join(directory, 'a1/web');
   const stateFile = new RunStateFile(recordsDirectory(taskDirectory));
-  importLegacyRunState({ taskFolder: taskDirectory }, stateFile);
+  migrateRunRecord({ taskFolder: taskDirectory }, stateFile);
   return stateFile;
 }
 
 testOnLinux('a shim is adopted if it holds the exit file of the task', () => {
-  const shim = holding(join(legacy, 'exit'));
+  const shim = holding(join(former, 'exit'));
   const stateFile = imported({ ...shim, logs: { maxFiles: 3 }, cgroup: { version: 1, folders: [OWN_CGROUP] } });
   expect(stateFile.read()).toMatchObject({
     run: 'r1',
@@ -56,7 +56,7 @@ testOnLinux('a shim is adopted if it holds the exit file of the task', () => {
 
 testOnLinux('notes that the job has forged name no process, cgroup or log directory of others', () => {
   const bystander = holding(join(directory, 'other'));
-  symlinkSync(join(directory, 'other'), join(legacy, 'exit'));
+  symlinkSync(join(directory, 'other'), join(former, 'exit'));
   const directories = [
     '/sys/fs/cgroup/memory',
     `${OWN_CGROUP}/..`,

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 const PROGRAM = /task-supervisor\.m?js$/;
 
 /**
- * The directory that a supervisor of an earlier release was started for; `undefined` for other processes. A task can
+ * The directory that a supervisor of 0.1.0 was started for; `undefined` for other processes. A task can
  * spoof its command line, so only processes that an agent may have started count.
  */
 export function findSupervisorDir(pid: number): string | undefined {

@@ -2,16 +2,16 @@ import { decodeValue, lenient, tryDecodeValue } from '@steppe/domain/decoding/in
 import { isSameProcess, processId, type ProcessId } from '@steppe/runtime';
 import { basename, dirname, join, normalize } from 'node:path';
 import * as v from 'valibot';
-import { Directory, ifPresent, using } from '../../alloc-fs/directory.js';
-import { openLegacyRecords, readLegacyRecord } from '../../alloc-fs/legacy-records.js';
-import { privateDirectory } from '../../alloc-fs/records.js';
-import type { CgroupPlan } from '../../cgroups/cgroup-plan.js';
-import type { TaskExit } from '../task-driver.js';
-import { SHIM_EXIT } from './shim.js';
-import { holdsFile, findSupervisorDir } from './own-processes.js';
-import { EXIT, RECORD, SHIM_EXIT_FILE, type RunStateFile } from './run-state-file.js';
+import { Directory, ifPresent, using } from '../alloc-fs/directory.js';
+import { openTaskDirRecords, readTaskDirRecord } from './task-dir-records.js';
+import { privateDirectory } from '../alloc-fs/records.js';
+import type { CgroupPlan } from '../cgroups/cgroup-plan.js';
+import type { TaskExit } from '../drivers/task-driver.js';
+import { SHIM_EXIT } from '../drivers/supervisor/shim.js';
+import { holdsFile, findSupervisorDir } from './confirm-process.js';
+import { EXIT, RECORD, SHIM_EXIT_FILE, type RunStateFile } from '../drivers/supervisor/run-state-file.js';
 
-interface LegacyTask {
+interface TaskDirectories {
   readonly taskFolder: string;
   readonly logFolder?: string;
 }
@@ -27,7 +27,7 @@ const PROCESS = v.fallback(v.object({ pid: v.pipe(COUNT, v.minValue(2)), start: 
 const CGROUP = v.object({ version: v.picklist([1, 2]), folders: lenient.list(v.string()) });
 
 /** The record also has the fields of {@link PROCESS}, for the shim. */
-const LEGACY_RUN = v.object({
+const TASK_DIR_RUN = v.object({
   run: v.string(),
   supervisor: PROCESS,
   logs: lenient.object({
@@ -41,7 +41,7 @@ const LEGACY_RUN = v.object({
   heartbeatMs: v.fallback(COUNT, 0),
 });
 
-const LEGACY_EXIT = v.object({
+const TASK_DIR_EXIT = v.object({
   exitCode: v.pipe(v.number(), v.safeInteger()),
   signal: v.fallback(COUNT, 0),
   oomKilled: lenient.flag,
@@ -49,21 +49,21 @@ const LEGACY_EXIT = v.object({
 });
 
 /**
- * Imports the run state that an earlier release kept in a task's directory, unless the agent's records already have
+ * Moves the record of a run, which 0.1.0 kept in the task's directory, to the agent's records, unless those already have
  * one. The job could have forged it, so it is trusted only where the kernel confirms it, or where forgery harms only
  * the job.
  */
-export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile): void {
-  const stored = readLegacyRecord(task.taskFolder, RECORD);
-  const claimed = tryDecodeValue(LEGACY_RUN, stored);
+export function migrateRunRecord(task: TaskDirectories, stateFile: RunStateFile): void {
+  const stored = readTaskDirRecord(task.taskFolder, RECORD);
+  const claimed = tryDecodeValue(TASK_DIR_RUN, stored);
   if (claimed === undefined || stateFile.read() !== undefined) return;
   const { run, supervisor, logs, user, cgroup, heartbeatMs } = claimed;
   const exitFile = using(Directory.open(stateFile.folder, { createWithMode: 0o700 }), (records) => {
     // A shim that is running has this file open.
-    const legacy = openLegacyRecords(task.taskFolder);
-    if (legacy?.lstat(SHIM_EXIT_FILE)?.isFile() === true)
-      ifPresent(() => legacy.rename(SHIM_EXIT_FILE, records, SHIM_EXIT_FILE));
-    legacy?.close();
+    const former = openTaskDirRecords(task.taskFolder);
+    if (former?.lstat(SHIM_EXIT_FILE)?.isFile() === true)
+      ifPresent(() => former.rename(SHIM_EXIT_FILE, records, SHIM_EXIT_FILE));
+    former?.close();
     return records.lstat(SHIM_EXIT_FILE);
   });
   const shim = decodeValue(PROCESS, stored);
@@ -72,7 +72,7 @@ export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile):
   const isConfirmed = (check: () => boolean): boolean => process.platform !== 'linux' || check();
   const isShim = isConfirmed(() => exitFile?.isFile() === true && holdsFile(shim.pid, SHIM_EXIT, exitFile));
   const isSupervisor = isConfirmed(() => findSupervisorDir(supervisor.pid) === privateDirectory(dirname(allocation)));
-  const exit = legacyExit(task.taskFolder);
+  const exit = readTaskDirExit(task.taskFolder);
   if (exit !== undefined) stateFile.writeExit(exit);
   stateFile.write({
     run,
@@ -86,9 +86,9 @@ export function importLegacyRunState(task: LegacyTask, stateFile: RunStateFile):
   });
 }
 
-/** The exit status that a supervisor of an earlier release has recorded. */
-export const legacyExit = (taskDir: string): TaskExit | undefined =>
-  tryDecodeValue(LEGACY_EXIT, readLegacyRecord(taskDir, EXIT));
+/** The exit status that a supervisor of 0.1.0 has recorded. */
+export const readTaskDirExit = (taskDir: string): TaskExit | undefined =>
+  tryDecodeValue(TASK_DIR_EXIT, readTaskDirRecord(taskDir, EXIT));
 
 /** The supervisor kills every process in these cgroups, so they must be named after the task. */
 function ownCgroups({ version, folders }: v.InferOutput<typeof CGROUP>, name: string): CgroupPlan | undefined {
