@@ -33,7 +33,7 @@ export interface WorkerAgentOptions {
    * by `Agent.requestHandler`.
    */
   readonly httpListener?: boolean;
-  /** Whether the mistakes of modules, and of extensions that choose no mode, are errors instead of warnings; default false. */
+  /** Has no effect, because mistakes are always errors. `false` is refused. */
   readonly strict?: boolean;
 }
 

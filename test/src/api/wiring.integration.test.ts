@@ -19,9 +19,8 @@ const settings = { logLevel: 'off', ports: { http: 0, rpc: 0, serf: 0 }, client:
 const workerConfig = devAgentConfig(settings, { server: { enabled: false }, client: { enabled: true } });
 const createModule = (load: Load): ContainerModule => new ContainerModule(load as () => void);
 const loaded = (load: Load) => ({ name: 'acme', module: '', config: {}, modules: [createModule(load)] });
-const serverWith = (load: Load) => createServerAgent({ dev: true, settings, extensions: [loaded(load)], strict: true });
-const workerWith = (load: Load) =>
-  createWorkerAgent({ config: workerConfig, modules: [createModule(load)], strict: true });
+const serverWith = (load: Load) => createServerAgent({ dev: true, settings, extensions: [loaded(load)] });
+const workerWith = (load: Load) => createWorkerAgent({ config: workerConfig, modules: [createModule(load)] });
 
 const Own = token<unknown>('@acme/Own');
 const Copy = {

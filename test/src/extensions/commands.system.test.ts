@@ -84,9 +84,18 @@ test('an agent does not give its commands to the command line', async () => {
   expect(await steppe([], 'job owners')).toEqual({ code: 1, text: expect.stringContaining('unknown command') });
 });
 
-test('built-in commands do not load extensions', async () => {
+test('an extension cannot break a built-in command', async () => {
   const fatal = file('fatal.mjs', 'process.exit(9);');
   expect(await steppe([fatal], 'job status')).toEqual({ code: 0, text: expect.stringContaining('mail') });
+});
+
+test('a command with the name of a built-in one is refused, and the built-in one does not run in its place', async () => {
+  const path = extension('own.mjs', "bind(CliCommand).toConstantValue({ name: 'events', synopsis: '', run() {} });");
+  expect(await steppe([path], 'events')).toEqual({
+    code: 1,
+    text: 'The command of extension "own" cannot run: "events" conflicts with the built-in command "events"; rename it\n',
+  });
+  expect(await steppe([path], 'job status')).toEqual({ code: 0, text: expect.stringContaining('mail') });
 });
 
 test('broken extensions are named, and leave the others working', async () => {

@@ -15,7 +15,7 @@ const ALTERNATIVES = new Set(['url', 'score']);
 
 function compose(load: (options: ContainerModuleLoadOptions) => void): void {
   const extensions = [{ name: 'acme', module: '', config: {}, modules: [new ContainerModule(load)] }];
-  createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions, strict: true });
+  createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions });
 }
 
 /** Composes an agent with one contribution for each token. @returns them as the agent's services get them */
@@ -136,11 +136,6 @@ test.each([
   ['StateTable', { name: 'jobs' }, 'two tables have the same name, "jobs"'],
   ['EventSubscriber', { topics: ['job'] }, 'unknown topic "job"'],
   ['EventSubscriber', { timeoutMs: 0 }, 'timeoutMs must be a number from 1'],
-  [
-    'HttpRouteContribution',
-    { routes: [{ path: '/v1/jobs', methods: ['GET'], acl: undefined, handle: () => 1 }] },
-    'declare GET /v1/jobs',
-  ],
 ])('an error of the service that collects %s names the extension: %j', (point, members, message) => {
   const { token, valid } = ROWS[point] as Row;
   expect(() => contribute(token, { ...valid, ...members })).toThrow(

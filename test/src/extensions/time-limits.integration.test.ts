@@ -17,7 +17,7 @@ test("a call that never settles fails by the agent's clock, and names its extens
     });
   });
   const extensions = [{ name: 'acme', module: '', config: {}, modules: [module] }];
-  const agent = createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions, strict: true });
+  const agent = createServerAgent({ dev: true, settings: { logLevel: 'off' }, extensions });
   const outcome = agent.reload().catch(errorMessage);
   await clock.advance(0);
   await clock.advance(60_000);

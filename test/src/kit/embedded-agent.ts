@@ -14,7 +14,6 @@ interface EmbeddingOptions {
   readonly app: App;
   readonly config: AgentConfig;
   readonly clock: Clock | undefined;
-  readonly strict?: boolean | undefined;
   readonly modules: readonly ContainerModule[];
   /** Replaces what the agent would get from this process. */
   readonly machine: Partial<AgentHost>;
@@ -56,7 +55,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   const host: AgentHost = { ...node, writeLog: (line) => void log.push(line), ...machine };
   deferCleanup(killSupervisors);
   const create = app === 'server' ? createServerAgent : createWorkerAgent;
-  const agent = create({ config, host, strict: options.strict ?? true, modules: [time, ...modules, spy] });
+  const agent = create({ config, host, modules: [time, ...modules, spy] });
   try {
     await agent.start();
   } catch (error) {

@@ -18,8 +18,6 @@ export interface TestAgentOptions {
   readonly settings?: Layer;
   readonly clock?: Clock;
   readonly modules?: readonly ContainerModule[];
-  /** Whether the mistakes of modules are errors; default: true. */
-  readonly strict?: boolean;
   readonly environment?: Readonly<Record<string, string | undefined>>;
   /** Maximum number of scheduler workers; default: the number of CPUs. */
   readonly cpuCount?: number;
@@ -85,7 +83,6 @@ async function start(kind: readonly Layer[], options: TestAgentOptions, app: App
     config,
     clock: options.clock,
     modules: options.modules ?? [],
-    strict: options.strict,
     machine,
   });
   const { agent } = embedded;

@@ -42,11 +42,7 @@ const extensions = (file: string) => testedIn(`test/src/extensions/${file}.syste
 const OF_EVERY_AGENT: readonly SettingRow[] = [
   extensions('loading')('extension', 'module config', 'the %s loads an extension with its settings'),
   extensions('load-failures')('extension', 'timeout', 'an endless %s ends the start at the timeout'),
-  testedIn('test/src/extensions/tolerance.integration.test.ts')(
-    'extension',
-    'strict',
-    'an extension that says strict: %s, in a block that says %s, has the mode %s',
-  ),
+  testedIn('test/src/extensions/refusals.integration.test.ts')('extension', 'strict', 'strict may only be true in %s'),
   extensions('provided-modules')(
     'extension',
     'directory',

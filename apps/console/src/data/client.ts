@@ -27,16 +27,8 @@ async function send(request: ApiRequest): Promise<ApiResponse> {
 
 export const staleReads = new StaleReads(send, () => Date.now());
 
-const createClient = (headers: ApiRequest['headers']): ApiClient =>
-  new ApiClient({
-    token,
-    region,
-    transport: {
-      send: (request) => staleReads.send({ ...request, headers: { ...request.headers, ...headers } }),
-      open: (request) => transport.open(request),
-    },
-  });
-
-/** Reaches a built-in route even if an extension has its path. */
-export const client = createClient({ 'X-Steppe-Built-In': '1' });
-export const extensionClient = createClient({});
+export const client: ApiClient = new ApiClient({
+  token,
+  region,
+  transport: { send: (request) => staleReads.send(request), open: (request) => transport.open(request) },
+});

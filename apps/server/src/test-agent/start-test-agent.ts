@@ -3,7 +3,6 @@ import { nodeHost, type Agent } from '@steppe/agent';
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 import { devAgentConfig, type AgentConfig, type AgentSettings } from '@steppe/config';
 import type { Extension, LoadedExtension } from '@steppe/extension';
-import { declaredStrictness } from '@steppe/extension/internal';
 import type { LogFields, Logger } from '@steppe/runtime';
 import { mergeFields, redactForInspection } from '@steppe/values/log-values/internal';
 import { errorMessage } from '@steppe/values';
@@ -21,7 +20,7 @@ export interface TestAgentOptions {
   readonly extensions?: readonly TestExtension[];
   /** Override those of development mode, such as `{ acl: { enabled: true } }` or `{ client: { enabled: false } }`. */
   readonly settings?: AgentSettings;
-  /** Whether the mistakes of modules, and of extensions that choose no mode, are errors instead of warnings; default true. */
+  /** Has no effect, because mistakes are always errors. `false` is refused. */
   readonly strict?: boolean;
 }
 
@@ -56,7 +55,7 @@ type TestExtension =
  */
 export async function startTestAgent(options: TestAgentOptions = {}): Promise<TestAgent> {
   checkOptions('startTestAgent', options, ['modules', 'extensions', 'settings', 'strict']);
-  const { modules = [], extensions = [], settings = {}, strict = true } = options;
+  const { modules = [], extensions = [], settings = {} } = options;
   const directory = mkdtempSync(join(tmpdir(), 'steppe-test-'));
   const log: string[] = [];
   let agent: Agent | undefined;
@@ -76,7 +75,6 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
       config,
       host,
       modules,
-      strict,
       extensions: await setUpExtensions(extensions, config, host.writeLog),
     });
     await agent.start();
@@ -147,7 +145,7 @@ async function setUpExtensions(
     const context = { name, config, runsIn: 'agent', roles, logger, signal: loading.signal } as const;
     try {
       const modules = [await extension(context)].flat();
-      loaded.push({ name, module: '', config, modules, strict: declaredStrictness(extension) });
+      loaded.push({ name, module: '', config, modules });
     } catch (cause) {
       loading.abort(cause);
       throw new Error(`extension "${name}": ${errorMessage(cause)}`, { cause });

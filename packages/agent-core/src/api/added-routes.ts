@@ -2,7 +2,7 @@ import type { AclRule, AnyHttpRoute, ApiRequest, HttpRouteContribution, Reply } 
 import { failureFields, SLOW_REPLY_MS } from '@steppe/http/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { isSteppeError } from '@steppe/values';
-import { contract, viewOf, type Tolerate } from '@steppe/values/internal';
+import { contract, viewOf } from '@steppe/values/internal';
 
 /** Longer than any blocking query waits. */
 const REPLY_LIMIT_MINUTES = 15;
@@ -10,8 +10,6 @@ const REPLY_LIMIT_MINUTES = 15;
 export interface AddedRoutesDeps {
   /** `undefined` for a contribution that is built in. */
   readonly originOf: (contribution: object) => string | undefined;
-  /** `undefined` in strict mode. */
-  readonly toleranceOf: (origin: string) => Tolerate | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
   /** Without a rate limit, which would drop the warnings about some extensions. */
@@ -37,10 +35,10 @@ export class AddedRoutes {
     this.#deps = deps;
   }
 
-  /** Built-in routes are not watched. @param place - gives each route the path at which it is served */
-  watched(contribution: HttpRouteContribution, place: (route: AnyHttpRoute) => AnyHttpRoute): HttpRouteContribution {
+  /** Built-in routes are not watched. */
+  watched(contribution: HttpRouteContribution): HttpRouteContribution {
     const origin = this.#deps.originOf(contribution);
-    const routes = contribution.routes.map(place);
+    const { routes } = contribution;
     return { routes: origin === undefined ? routes : routes.map((route) => this.#watchedRoute(route, origin)) };
   }
 
@@ -72,7 +70,7 @@ export class AddedRoutes {
   }
 
   #limit(reply: Promise<Reply>, request: ApiRequest<never>, source: Source): Promise<Reply> {
-    const { clock, logger, toleranceOf } = this.#deps;
+    const { clock, logger } = this.#deps;
     return new Promise((resolve, reject) => {
       const warning = request.query.has('index')
         ? undefined
@@ -81,14 +79,8 @@ export class AddedRoutes {
           );
       const limit = clock.setTimer(REPLY_LIMIT_MINUTES * 60_000, () => {
         cancel();
-        const at = {
-          subject: `${source.origin}: route ${source.route}`,
-          path: '',
-          tolerate: toleranceOf(source.origin),
-        };
-        const problem = `has not answered within ${REPLY_LIMIT_MINUTES} minutes`;
-        if (at.tolerate === undefined) reject(contract.violation(at, problem));
-        else contract.mistake(at, problem);
+        const at = { subject: `${source.origin}: route ${source.route}`, path: '' };
+        reject(contract.violation(at, `has not answered within ${REPLY_LIMIT_MINUTES} minutes`));
       });
       const cancel = (): void => {
         warning?.cancel();
@@ -118,7 +110,8 @@ export class AddedRoutes {
   }
 }
 
-const nameOf = ({ methods, path }: AnyHttpRoute): string => `${methods === 'any' ? '*' : methods.join('|')} ${path}`;
+export const nameOf = ({ methods, path }: AnyHttpRoute): string =>
+  `${methods === 'any' ? '*' : methods.join('|')} ${path}`;
 
 function isOpen(acl: AclRule | undefined): boolean {
   if (acl === undefined) return true;

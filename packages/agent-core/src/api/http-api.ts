@@ -42,8 +42,8 @@ import { OperationMeter } from '../metrics/operation-meter.js';
 import type { ApiRelay } from '../relay/api-relay.js';
 import type { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import type { Reloadable } from '../reload/reloader.js';
-import { AddedRoutes, type AddedRoutesDeps } from './added-routes.js';
-import { YieldedRoutes } from './yielded-routes.js';
+import { AddedRoutes } from './added-routes.js';
+import { checkRouteCollisions } from './route-collisions.js';
 
 /** A client agent forwards only the routes that it knows. */
 const NO_ROUTE_ON_CLIENT =
@@ -106,8 +106,7 @@ export class HttpApi implements Startable, Reloadable {
     const options = { responseHeaders, aclEnabled: config.acl.enabled };
     const meter = new OperationMeter({ metrics, clock });
     const originOf = (contribution: object): string | undefined => deps.added?.originOf(contribution);
-    const toleranceOf: AddedRoutesDeps['toleranceOf'] = (origin) => deps.added?.warnings.toleranceOf(origin);
-    const added = new AddedRoutes(options, { originOf, toleranceOf, clock, logger, startLogger: deps.logger });
+    const added = new AddedRoutes(options, { originOf, clock, logger, startLogger: deps.logger });
     this.#added = added;
     const onStop = (): void => {
       dispatcher.stop();
@@ -118,7 +117,6 @@ export class HttpApi implements Startable, Reloadable {
     this.#routes = guarded((request, response, next) => {
       if (!dispatcher.handle(request, response, this.#host.hostOf(response))) next?.();
     });
-    // Before the table, because routes of Express can have the paths of newer built-in ones too.
     const watch = new MiddlewareWatch({ originOf, clock, logger });
     this.#late = new LateLayers(() => table, deps.logger);
     this.#host = new ExpressHost({
@@ -131,10 +129,9 @@ export class HttpApi implements Startable, Reloadable {
       late: this.#late,
       logger,
     });
-    const yielded = new YieldedRoutes(deps.routes, deps.added, (methods, path) => watch.ownerOf(methods, path));
-    this.table = new RouteTable(
-      deps.routes.map((routes) => meter.measuredRoutes(added.watched(routes, yielded.placed))),
-    );
+    if (deps.added !== undefined)
+      checkRouteCollisions(deps.routes, deps.added, (methods, path) => watch.ownersOf(methods, path));
+    this.table = new RouteTable(deps.routes.map((routes) => meter.measuredRoutes(added.watched(routes))));
     const { table } = this;
     const pipeline = new RequestPipeline(
       {
@@ -165,11 +162,10 @@ export class HttpApi implements Startable, Reloadable {
       table,
       pipeline,
       origins,
-      servedUrl: yielded.servedUrl,
       clock,
     });
     const dispatcher: ApiDispatcher = new ApiDispatcher(options, { table, pipeline, sockets, clock, logger, metrics });
-    const handler = yielded.redirecting(this.#host.handler);
+    const { handler } = this.#host;
     this.mounted = guarded(handler);
     deps.mounted.handler = this.mounted.handler;
     this.upgrades = new HostedUpgrades({ sockets, api: this.mounted, host: this.#host, logger });

@@ -1,6 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import type { LoadedExtension } from '@steppe/extension';
 import { similarWord, SteppeError } from '@steppe/values';
+import { strictProblem } from '@steppe/values/internal';
 import type { ContainerModule } from 'inversify';
 import type { AgentHost } from '../lifecycle/agent-host.js';
 import { nodeHost } from '../process/node-process.js';
@@ -11,7 +12,6 @@ interface AppOptions {
   readonly modules?: readonly ContainerModule[];
   readonly extensions?: readonly LoadedExtension[];
   readonly host?: AgentHost;
-  readonly strict?: boolean;
 }
 
 export const invalidOptions = (message: string): Error => new SteppeError({ code: 'AGENT_OPTIONS_INVALID' }, message);
@@ -27,8 +27,8 @@ export function checkOptions(caller: string, options: unknown, known: readonly s
     }
     const isList = key === 'modules' || key === 'extensions';
     if (isList && !Array.isArray(value ?? [])) throw invalidOptions(`the option ${key} of ${caller} must be a list`);
-    if (key === 'strict' && typeof (value ?? false) !== 'boolean')
-      throw invalidOptions(`the option strict of ${caller} must be a boolean`);
+    const problem = key === 'strict' ? strictProblem(value) : undefined;
+    if (problem !== undefined) throw invalidOptions(`${caller}: ${problem}`);
   }
 }
 
@@ -38,7 +38,7 @@ export function checkOptions(caller: string, options: unknown, known: readonly s
  */
 export function additionsOf(
   config: AgentConfig,
-  { modules = [], extensions: own = [], strict, host = nodeHost(process, () => Promise.resolve(config)) }: AppOptions,
+  { modules = [], extensions: own = [], host = nodeHost(process, () => Promise.resolve(config)) }: AppOptions,
 ): { readonly host: AgentHost; readonly added: readonly ModuleEntry[] } {
   const notLoaded = own.findIndex((each: Partial<LoadedExtension> | undefined) => !Array.isArray(each?.modules));
   if (notLoaded >= 0)
@@ -47,6 +47,10 @@ export function additionsOf(
   const names = extensions.map(({ name }) => name);
   const repeated = names.find((name, at) => names.indexOf(name) !== at);
   if (repeated !== undefined) throw invalidOptions(`extension "${repeated}" is loaded twice`);
+  for (const { name, strict } of config.extension ?? []) {
+    const problem = strictProblem(strict);
+    if (problem !== undefined) throw invalidOptions(`extension "${name}": ${problem}`);
+  }
   const missing = (config as Partial<AgentConfig>).extension?.find(({ name }) => !names.includes(name));
   if (missing !== undefined) {
     throw invalidOptions(
@@ -60,10 +64,9 @@ export function additionsOf(
         extension.modules.map((module) => ({
           module,
           origin: `extension "${extension.name}"`,
-          strict: extension.strict ?? strict,
         })),
       ),
-      ...modules.map((module, at) => ({ module, origin: `modules[${at}]`, strict })),
+      ...modules.map((module, at) => ({ module, origin: `modules[${at}]` })),
     ],
   };
 }

@@ -1,7 +1,6 @@
 import type { DrainStatus } from '@steppe/domain';
 import { integer, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import * as v from 'valibot';
 import { nodeRequest, type NodeProof } from './node-request.js';
 
@@ -31,6 +30,4 @@ export const NodeGetDrain = defineRpcMethod<NodeProof, { readonly status: DrainS
 });
 
 /** Undoes the calling node's own `steppe leave`, and nothing that an operator has decided. Idempotent. */
-export const NodeRejoin = newerMethod(
-  defineRpcMethod<NodeProof, null>('Node.Rejoin', { callers, schema: nodeRequest({}) }),
-);
+export const NodeRejoin = defineRpcMethod<NodeProof, null>('Node.Rejoin', { callers, schema: nodeRequest({}) });

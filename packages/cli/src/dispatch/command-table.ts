@@ -7,75 +7,17 @@ export const ALIASES: ReadonlyMap<string, string> = new Map(
   COMMANDS.flatMap(({ alias, name }) => (alias === undefined ? [] : [[alias, name]])),
 );
 
-/** Built-in commands whose names an extension could have before them. Such an extension keeps its name. */
-const NEWER_NAMES: ReadonlySet<string> = new Set([
-  'app destroy',
-  'app env list',
-  'app env set',
-  'app env unset',
-  'app list',
-  'app logs',
-  'app releases',
-  'app restart',
-  'app revert',
-  'app run',
-  'app scale',
-  'app schema',
-  'app start',
-  'app status',
-  'app stop',
-  'app volume restore',
-  'app volume save',
-  'backup',
-  'backups disable',
-  'backups enable',
-  'backups list',
-  'backups run',
-  'backups status',
-  'connection export',
-  'connection import',
-  'deploy',
-  'events',
-  'extension init',
-  'ingress allow',
-  'ingress certificate add',
-  'ingress certificate list',
-  'ingress certificate remove',
-  'ingress disable',
-  'ingress enable',
-  'ingress status',
-  'job logs',
-  'leave',
-  'machine add',
-  'machine list',
-  'machine remove',
-  'machine upgrade',
-  'node evict',
-  'notifications disable',
-  'notifications enable',
-  'notifications status',
-  'notifications test',
-  'port-forward',
-  'tls ca rotate',
-  'upgrade',
-  'volume deregister',
-  'volume detach',
-  'volume snapshot create',
-  'volume snapshot delete',
-  'volume snapshot list',
-]);
-export const NEWER_ENTRIES: readonly CommandEntry[] = COMMANDS.filter(({ name }) => NEWER_NAMES.has(name));
-
-/** Whether an added command gets some of the command lines of a built-in one, because one name continues the other. */
-export const yieldsTo = ({ name }: CommandEntry, added: string): boolean =>
-  `${name} `.startsWith(`${added} `) || added.startsWith(`${name} `);
-
 export interface LoadedTable {
   readonly table: CommandTable;
   /** One message for each extension or command that had to be left out. */
   readonly problems: readonly string[];
-  /** What to say when an added command runs, by its name. */
-  readonly warnings?: ReadonlyMap<string, readonly string[]>;
+  /** The added commands that were left out because a built-in one has their command lines. */
+  readonly collisions: readonly Collision[];
+}
+
+export interface Collision {
+  readonly name: string;
+  readonly problem: string;
 }
 
 interface FoundCommand {
@@ -90,14 +32,8 @@ export class CommandTable {
   readonly #synopses: ReadonlyMap<string, string>;
 
   /** @param synopses - of the parents of the added commands; built-in groups keep theirs */
-  constructor(
-    added: readonly CommandEntry[] = [],
-    synopses: ReadonlyMap<string, string> = new Map(),
-    builtIn: readonly CommandEntry[] = COMMANDS,
-  ) {
-    // The longest name wins, so only a name that ends sooner needs the built-in one out of its way.
-    const isHidden = ({ name }: CommandEntry): boolean => added.some((each) => `${name} `.startsWith(`${each.name} `));
-    this.#entries = [...builtIn.filter((entry) => !NEWER_NAMES.has(entry.name) || !isHidden(entry)), ...added];
+  constructor(added: readonly CommandEntry[] = [], synopses: ReadonlyMap<string, string> = new Map()) {
+    this.#entries = [...COMMANDS, ...added];
     this.#synopses = new Map([...synopses, ...PARENT_SYNOPSES]);
   }
 
@@ -129,14 +65,12 @@ export class CommandTable {
 }
 
 export const BUILT_IN = new CommandTable();
-/** The commands whose names no extension can have. */
-export const ORIGINAL = new CommandTable(
-  [],
-  new Map(),
-  COMMANDS.filter(({ name }) => !NEWER_NAMES.has(name)),
-);
 
-/** A command line without the reserved prefix, with which it names a built-in command; `undefined` if it has none. */
+/** The collision that makes a command line ambiguous. */
+export const collisionOf = (argv: readonly string[], { collisions }: LoadedTable): Collision | undefined =>
+  collisions.find(({ name }) => startsWith(argv, name.split(' ')));
+
+/** A command line without the reserved prefix, with which it loads no extensions; `undefined` if it has none. */
 export function withoutReservedPrefix([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
   return unreservedName(first) === first ? undefined : [unreservedName(first), ...rest];
 }

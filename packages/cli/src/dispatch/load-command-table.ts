@@ -1,10 +1,10 @@
 import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
-import { BUILT_IN, ORIGINAL, withoutReservedPrefix, type LoadedTable } from './command-table.js';
+import { BUILT_IN, withoutReservedPrefix, type LoadedTable } from './command-table.js';
 
 /**
- * The commands among which to look for a command line. Extensions are only loaded if they could have its name, so they can
- * neither slow other commands down nor break them.
+ * The commands among which to look for a command line. For a built-in command, extensions are loaded in another process, which
+ * only tells whether one has the same name. So they cannot break it.
  * @param own - the commands of the program
  */
 export async function loadCommandTable(
@@ -13,7 +13,7 @@ export async function loadCommandTable(
   own: readonly CliCommand[],
 ): Promise<LoadedTable> {
   const paths = environment['STEPPE_EXTENSIONS'] ?? '';
-  if ((paths === '' && own.length === 0) || !isOpenName(argv)) return { table: BUILT_IN, problems: [] };
+  if ((paths === '' && own.length === 0) || !isOpenName(argv)) return { table: BUILT_IN, problems: [], collisions: [] };
   const { extendTable } = await import('../extensions/extended-table.js');
   const probed = BUILT_IN.find(argv) === undefined ? undefined : await probeExtensions?.(paths);
   const { usable = paths, problems = [] } = probed ?? {};
@@ -26,4 +26,4 @@ export const loadsExtensions = (argv: readonly string[], environment: CliIo['env
   (environment['STEPPE_EXTENSIONS'] ?? '') !== '' && isOpenName(argv);
 
 const isOpenName = (argv: readonly string[]): boolean =>
-  withoutReservedPrefix(argv) === undefined && ORIGINAL.find(argv) === undefined;
+  withoutReservedPrefix(argv) === undefined && argv[0] !== 'agent';

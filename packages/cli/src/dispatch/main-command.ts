@@ -4,7 +4,7 @@ import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';
 import { unsupportedMessage } from './unsupported-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { ALIASES, withoutReservedPrefix, type CommandTable } from './command-table.js';
+import { ALIASES, collisionOf, withoutReservedPrefix, type CommandTable } from './command-table.js';
 import { loadCommandTable } from './load-command-table.js';
 import { withPrintableText } from '../format/control-characters.js';
 import { unknownCommand } from './unknown-command.js';
@@ -31,10 +31,15 @@ export async function runCli(
     if ((first === 'init' ? meansJobInit : meansJobStart)(argv.slice(1))) return runCli(['job', ...argv], streams);
   }
   const io = withPrintableText(streams);
-  const { table, problems, warnings } = await loadCommandTable(argv, io, own);
+  const loaded = await loadCommandTable(argv, io, own);
+  const collision = collisionOf(argv, loaded);
+  if (collision !== undefined) {
+    io.writeError(`${collision.problem}\n`);
+    return 1;
+  }
+  const { table, problems } = loaded;
+  for (const problem of problems) io.writeError(`WARNING: ${problem}\n`);
   const found = table.find(argv);
-  for (const problem of [...problems, ...(warnings?.get(found?.entry.name ?? '') ?? [])])
-    io.writeError(`WARNING: ${problem}\n`);
   if (found?.entry.name === 'agent') return runAgent(found.entry, found.rest, io);
   if (found !== undefined) return invoke(found.entry, found.rest, io);
   return runParent(table, argv, io);

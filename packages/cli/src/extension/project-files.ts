@@ -121,8 +121,6 @@ class GreetingRoutes implements HttpRouteContribution {
 
 export default defineExtension({
   config: SETTINGS,
-  // Mistakes that the agent finds at run time are errors, and not only warnings.
-  strict: true,
   setup: ({ config }) =>
     new ContainerModule(({ bind }) => {
       bind(Settings).toConstantValue(config);

@@ -1,10 +1,10 @@
 import type { CliCommand } from '@steppe/extension';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
-import { contract as is, isObject, oneLine, reservedName, type Tolerate } from '@steppe/values/internal';
+import { contract as is, isObject, oneLine } from '@steppe/values/internal';
 import { delimiter } from 'node:path';
 import { inspect } from 'node:util';
-import { CommandTable, NEWER_ENTRIES, ORIGINAL, yieldsTo, type LoadedTable } from '../dispatch/command-table.js';
+import { BUILT_IN, CommandTable, type Collision, type LoadedTable } from '../dispatch/command-table.js';
 import { CLIENT_FLAGS } from '../shared/command.js';
 import { commandEntry } from './command-entry.js';
 
@@ -12,7 +12,6 @@ import { commandEntry } from './command-entry.js';
 interface Contributed {
   readonly command: CliCommand;
   readonly origin: string;
-  readonly isStrict: boolean;
 }
 
 const PROGRAM = 'this program';
@@ -21,16 +20,15 @@ const NAME = /^[a-z][a-z\d-]*( [a-z][a-z\d-]*)*$/;
 const FLAG_NAME = /^[a-z][\w-]*$/i;
 const FLAG_KINDS: readonly unknown[] = ['bool', 'string', 'strings', 'int'];
 const RESERVED_FLAGS: ReadonlySet<string> = new Set([...Object.keys(CLIENT_FLAGS), 'h', 'help']);
-/** A command cannot do without its members, or with ones of another type. */
-const text = is.depending((value) => (value === null ? is.anything : is.enforced(is.optional(is.text))));
+const text = is.depending((value) => (value === null ? is.anything : is.optional(is.text)));
 const COMMAND = is.object<CliCommand>({
   name: is.text,
-  synopsis: is.enforced(is.text),
+  synopsis: is.text,
   groupSynopsis: text,
   help: text,
-  flags: is.enforced(is.optional(is.valid('an object', (flags) => typeof flags === 'object'))),
+  flags: is.optional(is.valid('an object', (flags) => typeof flags === 'object')),
   takes: text,
-  run: is.enforced(is.callable),
+  run: is.callable,
 });
 
 /**
@@ -40,31 +38,32 @@ const COMMAND = is.object<CliCommand>({
  */
 export async function extendTable(own: readonly CliCommand[], paths: string): Promise<LoadedTable> {
   const problems: string[] = [];
-  const offered = own.map((command) => ({ command, origin: PROGRAM, isStrict: false }));
+  const offered = own.map((command) => ({ command, origin: PROGRAM }));
   for (const path of new Set(paths.split(delimiter).filter((each) => each !== ''))) {
     for (const source of await loadSources(path, problems)) offered.push(...(await loadContributed(source, problems)));
   }
   const accepted = new Map<string, Contributed>();
-  const warnings = new Map<string, readonly string[]>();
+  const collisions: Collision[] = [];
   for (const contributed of offered) {
-    const { command, origin, isStrict } = contributed;
+    const { command, origin } = contributed;
     try {
-      const mistakes: string[] = [];
-      checkCommand(
-        command,
-        isStrict ? undefined : (message) => void mistakes.push(`${origin}: the command ${message}`),
-      );
+      checkCommand(command);
+      const conflict = conflictOf(command.name.split(' '));
+      if (conflict !== undefined) {
+        const problem = `"${command.name}" ${conflict}; rename it`;
+        collisions.push({ name: command.name, problem: `The command of ${origin} cannot run: ${problem}` });
+        throw new Error(problem);
+      }
       const earlier = accepted.get(command.name);
       if (earlier !== undefined) throw new Error(`"${command.name}" is already a command of ${earlier.origin}`);
       accepted.set(command.name, contributed);
-      warnings.set(command.name, [...mistakes, ...nameWarnings(command.name, origin)]);
     } catch (error) {
       problems.push(`Ignoring a command of ${origin}: ${errorMessage(error)}`);
     }
   }
   const all = [...accepted.values()];
   const entries = all.map(({ command, origin }) => commandEntry(command, origin === PROGRAM ? '' : `${origin}: `));
-  return { table: new CommandTable(entries, new Map(all.flatMap(groupSynopsisOf))), problems, warnings };
+  return { table: new CommandTable(entries, new Map(all.flatMap(groupSynopsisOf))), problems, collisions };
 }
 
 async function loadSources(path: string, problems: string[]): Promise<readonly ExtensionSource[]> {
@@ -81,8 +80,8 @@ async function loadContributed(source: ExtensionSource, problems: string[]): Pro
   try {
     // On demand, because a program with only its own commands may not have the container installed.
     const { loadCommands } = await import('./load-commands.js');
-    const { commands, isStrict } = await loadCommands(source);
-    return commands.map((command) => ({ command, origin, isStrict }));
+    const commands = await loadCommands(source);
+    return commands.map((command) => ({ command, origin }));
   } catch (error) {
     problems.push(`Ignoring ${origin}: ${errorMessage(error).replace(`${origin}: `, '')}`);
     return [];
@@ -94,30 +93,25 @@ function groupSynopsisOf({ command: { name, groupSynopsis } }: Contributed): rea
 }
 
 /** Validates a command, which may come from untyped code. @throws an `Error` that names the command and the cause */
-function checkCommand(command: unknown, tolerate: Tolerate | undefined): void {
+function checkCommand(command: unknown): void {
   if (!isObject(command)) throw new Error(`a command must be an object, got ${inspect(command)}`);
   const { name } = command;
   if (typeof name !== 'string' || !NAME.test(name)) {
     throw new Error(`a name must be lower-case words with one space between them, got ${inspect(name)}`);
   }
-  COMMAND(command, { subject: `"${name}"`, path: '', tolerate });
-  const problem = conflictOf(name.split(' ')) ?? flagsProblem(command['flags'] ?? {});
+  COMMAND(command, { subject: `"${name}"`, path: '' });
+  const problem = name.split(' ').includes('help')
+    ? 'has the reserved word "help" in its name'
+    : flagsProblem(command['flags'] ?? {});
   if (problem !== undefined) throw new Error(`"${name}" ${problem}`);
 }
 
 function conflictOf(words: readonly string[]): string | undefined {
-  if (words.includes('help')) return 'has the reserved word "help" in its name';
   // Also refuses subcommands of a command, which would take the place of its arguments.
-  const taken = ORIGINAL.find(words)?.entry.name;
+  const taken = BUILT_IN.find(words)?.entry.name;
   if (taken !== undefined) return `conflicts with the built-in command "${taken}"`;
-  return ORIGINAL.wordsAfter(words).size > 0 ? 'is a built-in group of commands' : undefined;
+  return BUILT_IN.wordsAfter(words).size > 0 ? 'is a built-in group of commands' : undefined;
 }
-
-const nameWarnings = (name: string, origin: string): readonly string[] =>
-  NEWER_ENTRIES.filter((entry) => yieldsTo(entry, name)).map(
-    (entry) =>
-      `${origin}: the command "${name}" takes the place of the built-in command "${entry.name}", which is now \`steppe ${reservedName(entry.name)}\``,
-  );
 
 function flagsProblem(flags: object): string | undefined {
   for (const [name, spec] of Object.entries(flags)) {

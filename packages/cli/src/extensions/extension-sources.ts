@@ -1,5 +1,6 @@
 import { defaultAgentConfig, diskFiles, readSources, withSettings, type Layer } from '@steppe/config';
 import type { ExtensionSource } from '@steppe/extension/internal';
+import { strictProblem } from '@steppe/values/internal';
 import { isAbsolute, parse } from 'node:path';
 
 /**
@@ -18,5 +19,9 @@ export function extensionSources(path: string): readonly ExtensionSource[] {
   for (const layer of layers) config = withSettings(config, layer);
   const blocks = config.extension ?? [];
   if (blocks.length === 0) throw new Error(`${path} has no extension block`);
+  for (const block of blocks) {
+    const problem = strictProblem(block.strict);
+    if (problem !== undefined) throw new Error(`${path}: extension "${block.name}": ${problem}`);
+  }
   return blocks.map((block) => ({ ...block, config: Object.fromEntries(Object.entries(block.config ?? {})) }));
 }

@@ -8,13 +8,10 @@ import { resolveBoundCommands } from '../di/bound-commands.js';
 const TIMEOUT_S = 10;
 
 /** Loads an extension and resolves its commands, which are not yet validated. @throws if that fails or hangs */
-export async function loadCommands(
-  source: ExtensionSource,
-): Promise<{ readonly commands: readonly CliCommand[]; readonly isStrict: boolean }> {
+export async function loadCommands(source: ExtensionSource): Promise<readonly CliCommand[]> {
   const loaded = await loadExtensions([source], { runsIn: 'cli', roles: { server: false, client: false } });
   const reason = (): Error => new Error(`its commands were not ready within ${TIMEOUT_S}s`);
-  const commands = await raceDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_S * 1_000, reason }, () =>
+  return raceDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_S * 1_000, reason }, () =>
     resolveBoundCommands({ modules: loaded.flatMap(({ modules }) => modules) }),
   );
-  return { commands, isStrict: loaded.some(({ strict }) => strict === true) };
 }

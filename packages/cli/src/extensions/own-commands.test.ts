@@ -83,6 +83,7 @@ test.each([
   [{ name: '-x' }, "got '-x'"],
   [{ name: undefined }, 'got undefined'],
   [{ synopsis: 1 }, 'synopsis must be a string, but is a number'],
+  [{ flag: {} }, 'has the unknown member flag; did you mean flags?'],
   [{ run: undefined }, 'run must be a function'],
   [{ takes: [] }, 'takes must be a string, but is an array'],
   [{ flags: { token: { kind: 'string', usage: '' } } }, 'redefines -token'],
@@ -129,22 +130,14 @@ test.each([
   expect(await findSteppeCandidates({ words, word }, { environment: {} }, [greet])).toEqual(candidates);
 });
 
-test('a command with a look-alike member runs, with a warning', async () => {
-  const error = expect.stringMatching(
-    /^WARNING: this program: the command "x" has the unknown member flag; did you mean flags\?/,
-  );
-  expect(await run('x', command({ flag: {} }))).toEqual({ code: 0, out: '', error });
-});
-
 test.each([
   ['deploy', 'deploy', 'deploy'],
+  ['job run', 'job run web.hcl', 'job run'],
   ['backup now', 'backup now', 'backup'],
   ['volume snapshot', 'volume snapshot list', 'volume snapshot list'],
-])('the command "%s" keeps its name, and the built-in one has the reserved prefix', async (name, line, builtIn) => {
+])('the command "%s" collides, so that `steppe %s` runs neither', async (name, line, builtIn) => {
   const own = command({ name, takes: '[<word>]', run: () => 7 });
-  expect(await run(line, own)).toMatchObject({
-    code: 7,
-    error: expect.stringContaining(`\`steppe steppe.${builtIn}\``),
-  });
+  const error = expect.stringMatching(/^The command of this program cannot run: .*built-in.*; rename it\n$/);
+  expect(await run(line, own)).toEqual({ code: 1, out: '', error });
   expect((await run(`steppe.${builtIn} -help`, own)).out).toContain(`Usage: steppe ${builtIn} [options]`);
 });

@@ -1,7 +1,7 @@
 import { startProgram } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { delimiter } from 'node:path';
-import { BUILT_IN, PROBE_VARIABLE } from '../dispatch/command-table.js';
+import { collisionOf, PROBE_VARIABLE } from '../dispatch/command-table.js';
 import { extendTable } from './extended-table.js';
 
 /** Exit codes. Output would be mixed with that of the extensions. */
@@ -40,7 +40,7 @@ async function probe(path: string): Promise<unknown> {
 
 /** @returns the exit code of the other process */
 export async function answerProbe(argv: readonly string[], paths: string): Promise<number> {
-  const { table, problems } = await extendTable([], paths);
-  if (table.find(argv)?.entry !== BUILT_IN.find(argv)?.entry) return ANSWERS.added;
-  return problems.length > 0 ? ANSWERS.broken : ANSWERS.builtIn;
+  const loaded = await extendTable([], paths);
+  if (collisionOf(argv, loaded) !== undefined) return ANSWERS.added;
+  return loaded.problems.length > 0 ? ANSWERS.broken : ANSWERS.builtIn;
 }

@@ -82,20 +82,6 @@ describe('clientModule', () => {
     await part?.stop({ signal });
   });
 
-  test('a contributed driver named java replaces the built-in one', async () => {
-    const { beat, container, link } = exampleContainer();
-    const found = { attributes: {}, detected: true, healthy: true, healthDescription: 'contributed' };
-    container
-      .bind(TaskDriver)
-      .toConstantValue({ ...container.get(NodeDriver), name: 'java', fingerprint: async () => found });
-    const [part] = container.getAll(Startable);
-    const { signal } = new AbortController();
-    await part?.start({ signal });
-    await beat;
-    expect(link.registrations[0]?.registration.drivers['java']).toMatchObject(found);
-    await part?.stop({ signal });
-  });
-
   test('binds a separate token for each built-in fingerprinter', () => {
     const { container } = exampleContainer();
     const names = container.getAll(Fingerprinter).map(({ name }) => name);

@@ -23,7 +23,6 @@ import {
   DefaultExecDriver,
   DefaultGroupNetworks,
   DefaultHostMeter,
-  DefaultJavaDriver,
   ExecOptions,
   Fingerprinter,
   GroupNetworks,
@@ -60,7 +59,6 @@ export const clientModule = new ContainerModule(({ bind }) => {
       storage: NodeStorage,
       fingerprinters: many(Fingerprinter),
       drivers: many(TaskDriver),
-      java: DefaultJavaDriver,
       hooks: many(AllocationHook),
       finders: many(ServerFinder),
       link: ServerLink,
@@ -73,15 +71,8 @@ export const clientModule = new ContainerModule(({ bind }) => {
       nameServer: optional(TaskNameServer),
       resolve: HostResolver,
     },
-    ({ options, finders, drivers, java, ...deps }) => {
-      // Extensions could use this name before the driver was built in. An agent has renamed it already, unlike other containers.
-      const others = drivers.filter((driver) => driver !== java);
-      return createParts(options, {
-        ...deps,
-        drivers: others.some(({ name }) => name === java.name) ? others : drivers,
-        finders: finders.filter((each) => each !== undefined),
-      });
-    },
+    ({ options, finders, ...deps }) =>
+      createParts(options, { ...deps, finders: finders.filter((each) => each !== undefined) }),
   );
   provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);

@@ -1,5 +1,4 @@
 import type { Task } from '@steppe/domain';
-import { unreservedName } from '@steppe/values/internal';
 import { findUser } from '../drivers/process-user.js';
 import type { DriverAbilities } from '../drivers/alloc-context.js';
 
@@ -28,8 +27,7 @@ export class DeniedUsers {
   /** Differs from Nomad: compares ids too, because `user = "0"` is root as well. */
   async includes({ driver, user }: Pick<Task, 'driver' | 'user'>, abilities?: DriverAbilities): Promise<boolean> {
     // The sandbox of `java` and `node` is that of `exec`, so it must not be a way around that driver's list.
-    const plain = unreservedName(driver);
-    const names = ['java', 'node'].includes(plain) && abilities?.fileSystem === 'own' ? [plain, 'exec'] : [driver];
+    const names = ['java', 'node'].includes(driver) && abilities?.fileSystem === 'own' ? [driver, 'exec'] : [driver];
     if (user === '' || !names.some((each) => this.#drivers.has(each))) return false;
     // Containers take `user:group`, and run as root if the user is left out.
     const name = user.split(':', 1).join('') || '0';

@@ -1,5 +1,4 @@
 import type { Logger } from '@steppe/runtime';
-import { unreservedName } from '@steppe/values/internal';
 
 /** Names of each list in `client { options { … } }`; the later ones are from older configurations. */
 const ALLOWED = ['allowlist', 'whitelist'];
@@ -12,7 +11,7 @@ const DENIED = ['denylist', 'blacklist'];
 export function permittedNames(kind: 'driver', options: Readonly<Record<string, string>>): (name: string) => boolean {
   const allowed = allowlist(kind, options) ?? new Set();
   const denied = denylist(kind, options) ?? new Set();
-  return (name) => (allowed.size === 0 || allowed.has(name)) && !denied.has(name) && !denied.has(unreservedName(name));
+  return (name) => (allowed.size === 0 || allowed.has(name)) && !denied.has(name);
 }
 
 /** Reads `<kind>.allowlist`; `undefined` if it is not set. */

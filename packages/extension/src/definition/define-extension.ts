@@ -1,5 +1,5 @@
 import { silentLogger } from '@steppe/runtime';
-import { describeIssue, type ConfigSchema } from '@steppe/values/internal';
+import { describeIssue, strictProblem, type ConfigSchema } from '@steppe/values/internal';
 import type { Extension, ExtensionContext } from './extension.js';
 
 /** Tests may leave out the logger and the signal. */
@@ -16,7 +16,7 @@ export function defineExtension<Config = Readonly<Record<string, unknown>>>({
 }: {
   /** A Standard Schema, synchronous or not. */
   readonly config?: ConfigSchema<Config>;
-  /** Whether the agent refuses the mistakes of this extension, instead of warning about them. Default: false, but true in a test agent. */
+  /** Has no effect, because mistakes are always errors. `false` is refused. */
   readonly strict?: boolean;
   readonly setup: Extension<Config>;
 }): (context: Call) => ReturnType<Extension> {
@@ -24,14 +24,13 @@ export function defineExtension<Config = Readonly<Record<string, unknown>>>({
   if (schema !== undefined && typeof (schema as Partial<ConfigSchema<Config>> | null)?.['~standard'] !== 'object') {
     throw new TypeError('"config" of defineExtension must be a Standard Schema, such as one of Valibot or Zod');
   }
-  if (strict !== undefined && typeof strict !== 'boolean')
-    throw new TypeError('"strict" of defineExtension must be a boolean');
-  const extension = (call: Call): ReturnType<Extension> => {
+  const problem = strictProblem(strict);
+  if (problem !== undefined) throw new TypeError(`defineExtension: ${problem}`);
+  return (call) => {
     const context = { logger: silentLogger, signal: new AbortController().signal, ...call };
     if (schema === undefined) return setup(context as ExtensionContext<Config>);
     return validateConfig(schema, call.config).then((config) => setup({ ...context, config }));
   };
-  return Object.assign(extension, { strict });
 }
 
 /** @throws an error that names each invalid key and its problem, but no value */

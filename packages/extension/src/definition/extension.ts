@@ -34,8 +34,6 @@ export interface ExtensionSource {
   readonly directory?: string;
   /** Time limit for importing and calling the extension; default 30 seconds. */
   readonly timeoutMs?: number;
-  /** Whether its mistakes are errors instead of warnings. Default: what `defineExtension` says, or else the agent's mode. */
-  readonly strict?: boolean | undefined;
 }
 
 /** An extension that has been called. Its `module` is the absolute path of the file that was imported. */

@@ -2,7 +2,6 @@ import { Clock, Logger, Random } from '@steppe/runtime/di';
 import { contract } from '@steppe/values/internal';
 import { Container } from 'inversify';
 import type { LoadedExtension } from '../definition/index.js';
-import { TOLERATED } from '../definition/strict-mode.js';
 import { PlacementRule } from '../placement/index.js';
 import { placementRuleContract } from '../placement/rule-contract.js';
 
@@ -18,7 +17,7 @@ export interface IsolatedRuleDeps {
  * @throws what the container throws if a rule needs more
  */
 export function isolatedPlacementRules(
-  { name, modules, strict }: Pick<LoadedExtension, 'name' | 'modules' | 'strict'>,
+  { name, modules }: Pick<LoadedExtension, 'name' | 'modules'>,
   { clock, random, logger }: IsolatedRuleDeps,
 ): readonly PlacementRule[] {
   const container = new Container({ defaultScope: 'Singleton' });
@@ -27,10 +26,7 @@ export function isolatedPlacementRules(
   container.bind(Logger).toConstantValue(logger);
   for (const module of modules) container.load(module);
   const check = placementRuleContract();
-  const tolerate = strict === true ? undefined : contract.onceEach((problem) => logger.warn(TOLERATED, { problem }));
   return container
     .getAll(PlacementRule)
-    .map(
-      (rule) => check(rule, contract.placeOf(`extension "${name}"`, 'PlacementRule', rule, tolerate)) as PlacementRule,
-    );
+    .map((rule) => check(rule, contract.placeOf(`extension "${name}"`, 'PlacementRule', rule)) as PlacementRule);
 }

@@ -5,9 +5,8 @@ export interface HealthResult {
   readonly ok: boolean;
   /** `ok`, or a short description of the problem; with `ok: true`, a warning. */
   readonly message: string;
-  /** Names the problem for programs, such as `NO_QUORUM`, because messages may change. Only a string is reported. */
-  // oxlint-disable-next-line typescript/no-explicit-any -- programs of 0.3.0 have their own values here, and those of 0.4.0 read a string
-  readonly code?: any;
+  /** Names the problem for programs, such as `NO_QUORUM`, because messages may change. */
+  readonly code?: string | undefined;
 }
 
 /**

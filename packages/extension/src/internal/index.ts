@@ -20,4 +20,3 @@ export type {
   StoreRequest,
   StoreTask,
 } from '../secrets/secret-store.js';
-export { declaredStrictness, TOLERATED } from '../definition/strict-mode.js';

@@ -5,7 +5,6 @@ import { errorMessage } from '@steppe/values';
 import type { ContainerModule } from 'inversify';
 import { inspect } from 'node:util';
 import type { Extension, ExtensionContext, ExtensionSource, LoadedExtension } from '../definition/extension.js';
-import { declaredStrictness } from '../definition/strict-mode.js';
 import { describeLoadError, describeSyntaxError } from './load-errors.js';
 import { extensionError } from './extension-error.js';
 import { checkWriters } from './file-writers.js';
@@ -57,8 +56,7 @@ export async function loadExtension(
     } catch (error) {
       throw new Error(describeLoadError(error), { cause: error });
     }
-    const strict = source.strict ?? declaredStrictness(extension);
-    return { ...source, ...resolved, ...(strict !== undefined && { strict }), modules: containerModules(returned) };
+    return { ...source, ...resolved, modules: containerModules(returned) };
   };
   try {
     // The timer also keeps the process alive, which would otherwise end silently if a promise never settles.

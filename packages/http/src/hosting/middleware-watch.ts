@@ -1,7 +1,7 @@
 import type { Clock, Contribution, LogFields, Logger } from '@steppe/runtime';
 import type { ErrorRequestHandler, Express, Request, RequestHandler, Response } from 'express';
 import { failureFields } from '../errors/failure-fields.js';
-import { isMeantFor, routerOf, type Layer } from './express-layers.js';
+import { isMeantFor, NOWHERE, routerOf, type Layer } from './express-layers.js';
 
 /** After this time without a reply, the extension that holds a request is named in the log. */
 export const SLOW_REPLY_MS = 30_000;
@@ -65,9 +65,15 @@ export class MiddlewareWatch {
     stack.splice(start, 0, ...stack.splice(-1));
   }
 
-  /** The extension that has mounted a route for such a request behind the API. */
-  ownerOf(methods: readonly string[], path: string): string | undefined {
-    return this.#behindApi.find(({ layers }) => isMeantFor(layers, methods, path))?.origin;
+  /** The extensions that have mounted a route for such a request behind the API. */
+  ownersOf(methods: readonly string[], path: string): readonly string[] {
+    // A pattern such as `/:user/:page` also matches when either of the first two segments is another one.
+    const controls = [NOWHERE, path.replace(/^\/[^/]*/, '/nowhere'), path.replace(/^(\/v1)?\/[^/]*/, '$1/nowhere')];
+    return this.#behindApi
+      .filter(({ layers }) =>
+        layers.some((layer) => controls.every((each) => isMeantFor([layer], methods, path, each))),
+      )
+      .map(({ origin }) => origin);
   }
 
   /** The log fields for an error, if it comes from the middleware of an extension. */

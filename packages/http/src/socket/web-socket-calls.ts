@@ -24,8 +24,6 @@ export interface WebSocketCallsDeps {
   readonly table: RouteTable;
   readonly pipeline: RequestPipeline;
   readonly origins: OriginGuard;
-  /** The URL under which the table has the route that a request means. */
-  readonly servedUrl: (request: IncomingMessage, url: string) => string;
   readonly clock: Clock;
 }
 
@@ -69,9 +67,9 @@ export class WebSocketCalls {
 
   /** Whether an upgrade asks for a WebSocket of the API. @param url - without the path at which the API is mounted */
   isHandshake(request: IncomingMessage, url: string): boolean {
-    const { table, servedUrl } = this.#deps;
+    const { table } = this.#deps;
     const isWebSocket = request.headers.upgrade?.toLowerCase() === 'websocket';
-    return isWebSocket && takesWebSockets(table.match(pathOf(servedUrl(request, url))));
+    return isWebSocket && takesWebSockets(table.match(pathOf(url)));
   }
 
   /** Passes a handshake to `handler` as an ordinary request, which middleware can answer before it reaches {@link accept}. */

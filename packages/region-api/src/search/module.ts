@@ -1,5 +1,6 @@
 import { AgentConfig } from '@steppe/config/di';
 import { StateReads } from '@steppe/region';
+import { collectByKey } from '@steppe/runtime';
 import { many, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { SearchContext } from '../shared/tokens.js';
@@ -11,6 +12,7 @@ export const searchModule = new ContainerModule(({ bind }) => {
     bind(SEARCH_API.handlers),
     { config: AgentConfig, contexts: many(SearchContext), reads: StateReads },
     ({ config, ...deps }) => {
+      collectByKey('SearchContext', deps.contexts, ({ name }) => name);
       const { search } = config.server;
       return new SearchHandlers({ options: { ...search, fuzzyEnabled: search.fuzzyEnabled ?? true }, ...deps });
     },

@@ -5,7 +5,6 @@ import type { Socket } from 'node:net';
 import { rpcError, type RpcError } from '../errors.js';
 import type { Direction } from '../handshake/hello.js';
 import type { RpcPeerIdentity } from '../handshake/peer-identity.js';
-import { isNewerMethod } from '../method/newer-method.js';
 import type { RpcMethod, RpcStream } from '../method/rpc-method.js';
 import type { ResolvedSessionOptions } from '../options.js';
 import { encodeTextFrame, FrameKind } from '../wire/frame.js';
@@ -257,7 +256,7 @@ export class CallSession implements RpcCaller {
     const stream = session.request({
       ':method': 'POST',
       ':path': `/${method.name}`,
-      ...(isNewerMethod(method) && { [BUILT_IN_HEADER]: '1' }),
+      [BUILT_IN_HEADER]: '1',
       ...(timeoutMs === undefined ? {} : { [TIMEOUT_HEADER]: Math.max(0, Math.ceil(timeoutMs)) }),
     });
     this.#isExhausted ||= (stream.id ?? 0) > this.#options.limits.lastStreamId;

@@ -1,6 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
-import { BUILT_IN_HEADER, reservedName } from '@steppe/values/internal';
 import type { IncomingHttpHeaders, ServerHttp2Session, ServerHttp2Stream } from 'node:http2';
 import type { Socket } from 'node:net';
 import { rpcError, type RpcError } from '../errors.js';
@@ -127,8 +126,7 @@ export class ServeSession {
     stream.on('error', (error) => logger.debug('rpc stream failed', { peer, error }));
     stream.once('finish', () => this.#watch(stream));
     if ((stream.id ?? 0) > this.#options.limits.lastStreamId) this.#deps.onExhausted?.();
-    const called = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
-    const name = BUILT_IN_HEADER in headers && endpoints.has(reservedName(called)) ? reservedName(called) : called;
+    const name = (headers[':path'] ?? '').slice(1, 1 + MAX_NAME_LENGTH);
     /** A refused stream has no call. A call may still have unsent data when its handler no longer runs. */
     const held: { call?: IncomingCall; isRunning: boolean } = { isRunning: false };
     const share = quotas?.open(peer, name, (error) => {

@@ -5,18 +5,15 @@ import { Membership } from '@steppe/gossip/di';
 import { CaRotation, ROTATION, ServerCa, type CaReport, type Rotation } from '@steppe/region-api/internal';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution, RpcServer } from '@steppe/rpc/di';
-import { newerMethod } from '@steppe/rpc/internal';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import * as v from 'valibot';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 
-const CaReportStatus = newerMethod(
-  defineRpcMethod<null, CaReport>('CA.Report', { callers: ['server'], schema: v.null() }),
-);
-const CaApply = newerMethod(defineRpcMethod<Rotation, null>('CA.Apply', { callers: ['server'], schema: ROTATION }));
-const CaShare = newerMethod(defineRpcMethod<null, null>('CA.Share', { callers: ['server'], schema: v.null() }));
+const CaReportStatus = defineRpcMethod<null, CaReport>('CA.Report', { callers: ['server'], schema: v.null() });
+const CaApply = defineRpcMethod<Rotation, null>('CA.Apply', { callers: ['server'], schema: ROTATION });
+const CaShare = defineRpcMethod<null, null>('CA.Share', { callers: ['server'], schema: v.null() });
 
 /** The calls with which servers rotate their CA, and the end of the connections that depend on a removed one. */
 export const caRotationModule = new ContainerModule(({ bind }) => {

@@ -2,7 +2,6 @@ import { HEALTHY } from '@steppe/agent-core';
 import { AgentAddresses, HealthCheck } from '@steppe/agent-core/di';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { newerMethod } from '@steppe/rpc/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { WorkerPool } from '@steppe/scheduler/di';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
@@ -11,9 +10,7 @@ import { ContainerModule } from 'inversify';
 import { SchedulingMonitor } from '../scheduling/scheduling-monitor.js';
 
 /** The evaluation types that the workers of a server process. */
-const StatusScheduledTypes = newerMethod(
-  defineRpcMethod<null, readonly string[]>('Status.ScheduledTypes', { callers: ['server'] }),
-);
+const StatusScheduledTypes = defineRpcMethod<null, readonly string[]>('Status.ScheduledTypes', { callers: ['server'] });
 const RESPONSE_TIMEOUT_MS = 2_000;
 const CHECKS = { schedulers: 'workerWarning', 'eval-broker': 'brokerWarning' } as const;
 

@@ -4,19 +4,16 @@ import { Membership } from '@steppe/gossip/di';
 import { RecentEvents, ServerEvents } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { newerMethod } from '@steppe/rpc/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import * as v from 'valibot';
 
 const ASK_TIMEOUT_MS = 3_000;
-const StatusRecentEvents = newerMethod(
-  defineRpcMethod<null, unknown>('Status.RecentEvents', {
-    callers: ['server'],
-    schema: v.null(),
-  }),
-);
+const StatusRecentEvents = defineRpcMethod<null, unknown>('Status.RecentEvents', {
+  callers: ['server'],
+  schema: v.null(),
+});
 
 /** The recent events of servers, and their exchange. */
 export const serverEventsModule = new ContainerModule(({ bind }) => {

@@ -3,7 +3,6 @@ import { UPLOAD_DIGEST } from '@steppe/domain/internal';
 import { count, fields, request } from '@steppe/domain/schema/internal';
 import { authorizeUploadRead, type UploadContent, type UploadReplica } from '@steppe/region/internal';
 import { defineRpcMethod, defineRpcStream, rpcEndpoint, rpcStreamEndpoint, type RpcContribution } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import type { StateStore } from '@steppe/state';
@@ -14,15 +13,9 @@ const STATE_TIMEOUT_MS = 5_000;
 const callers = ['server'] as const;
 const schema = request(fields({ digest: v.pipe(v.string(), v.regex(UPLOAD_DIGEST)), size: count }));
 
-export const UploadCopy = newerMethod(
-  defineRpcStream<UploadContent>('Upload.Copy', { callers, schema, items: 'bytes' }),
-);
-export const UploadReplicate = newerMethod(
-  defineRpcMethod<UploadContent, null>('Upload.Replicate', { callers, schema }),
-);
-export const UploadListMissing = newerMethod(
-  defineRpcMethod<null, readonly string[]>('Upload.ListMissing', { callers }),
-);
+export const UploadCopy = defineRpcStream<UploadContent>('Upload.Copy', { callers, schema, items: 'bytes' });
+export const UploadReplicate = defineRpcMethod<UploadContent, null>('Upload.Replicate', { callers, schema });
+export const UploadListMissing = defineRpcMethod<null, readonly string[]>('Upload.ListMissing', { callers });
 
 interface UploadEndpointsDeps {
   readonly replica: UploadReplica;

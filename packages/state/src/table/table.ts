@@ -92,7 +92,7 @@ export const isSameTable = (a: Table, b: Table): boolean =>
 
 /**
  * Stores rows as JSON, which omits `undefined` fields and changes dates, maps and `NaN`. A store warns about such rows, and
- * an agent refuses them in strict mode.
+ * an agent refuses them.
  */
 export function jsonCodec<Row>(): RowCodec<Row> {
   return { check: checkJsonRow, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };

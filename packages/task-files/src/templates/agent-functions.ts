@@ -2,7 +2,6 @@ import type { SecretRequest, TaskCall, TemplateFunction } from '@steppe/extensio
 import { collectByKey } from '@steppe/runtime';
 import { isTaskFunction, Template } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
-import { NEWER_FUNCTIONS } from '@steppe/values/internal';
 import { boundedTtl, encodeResult, InvalidCall, stringsIn, type TaskCaller } from '../calls/task-caller.js';
 import type { SecretProviders } from '../secrets/secret-providers.js';
 import type { CallRequest } from './render/render-messages.js';
@@ -31,8 +30,7 @@ export class AgentFunctions {
     for (const { name, ttlMs } of functions) {
       try {
         if (typeof name !== 'string' || !NAME.test(name)) throw new Error(`its name must match ${NAME.source}`);
-        if (isBuiltIn(name) && !NEWER_FUNCTIONS.includes(name))
-          throw new Error('a built-in function or keyword has this name');
+        if (isBuiltIn(name)) throw new Error('a built-in function or keyword has this name; rename it');
         boundedTtl(ttlMs);
       } catch (error) {
         throw new Error(`template function ${JSON.stringify(name)}: ${errorMessage(error)}`, { cause: error });

@@ -1,4 +1,4 @@
-import { NEWER_FUNCTIONS, reservedFunctionName, wildcardMatcher } from '@steppe/values/internal';
+import { wildcardMatcher } from '@steppe/values/internal';
 import type { TemplateData } from '../data/data-request.js';
 import { jsonText } from '../formats/json-text.js';
 import type { GoFunction } from '../values/go-value.js';
@@ -63,8 +63,8 @@ export function taskFunctions(context: TemplateContext): GoFunctions {
   };
   const { deniedFunctions = DENIED, jsonFunctions = {} } = context;
   for (const name of deniedNames(deniedFunctions, functions)) functions[name] = disabled;
-  // The plain name may belong to an extension. Denying it denies both.
-  for (const name of NEWER_FUNCTIONS) functions[reservedFunctionName(name)] = functions[name] ?? disabled;
+  // Stored templates call these with the reserved prefix too. Denying the plain name denies both.
+  for (const name of ['caLeaf', 'caRoots', 'connect']) functions[`steppe_${name}`] = functions[name] ?? disabled;
   let isDenied: ((name: string) => boolean) | undefined;
   for (const [name, call] of Object.entries(jsonFunctions)) {
     isDenied ??= matcher(deniedFunctions);

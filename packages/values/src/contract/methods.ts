@@ -1,7 +1,7 @@
 import { errorMessage } from '../errors/steppe-error.js';
 import { kindOf } from '../types/kind-of.js';
-import { anything, callable, isThenable, misshapen, valid, type Contract } from './contract.js';
-import { inside, mistake, violation, type Place } from './place.js';
+import { anything, callable, isThenable, valid, wrongKind, type Contract } from './contract.js';
+import { inside, violation, type Place } from './place.js';
 import { viewOf } from './view.js';
 
 type Callable = (...args: unknown[]) => unknown;
@@ -10,9 +10,8 @@ type Callable = (...args: unknown[]) => unknown;
 export const intercepted =
   (around: (call: Callable, args: readonly unknown[], at: Place) => unknown): Contract =>
   (value, at) => {
-    const method = callable(value, at) as Callable | undefined;
-    if (method === undefined) return undefined;
-    const called: Place = { ...inside(at, '()'), role: 'result' };
+    const method = callable(value, at) as Callable;
+    const called = inside(at, '()');
     return function (this: unknown, ...args: unknown[]): unknown {
       return around((...given) => method.apply(this, given), args, called);
     };
@@ -25,8 +24,7 @@ export const immediate =
     if (!isThenable(value)) return result(value, at);
     // Nothing else will handle its rejection, which would end the process.
     value.then(undefined, () => undefined);
-    mistake(at, 'returned a promise, but must be synchronous');
-    return value;
+    throw violation(at, 'returned a promise, but must be synchronous');
   };
 
 /** A thrown `null` or `undefined` tells nothing. Callers may depend on any other value. */
@@ -92,7 +90,7 @@ const thenable = valid('a promise', isThenable);
 export const promise =
   (result: Contract): Contract =>
   (value, at) => {
-    const checked = Promise.resolve(thenable(value, at)).then((settled) => result(settled, { ...at, role: 'result' }));
+    const checked = Promise.resolve(thenable(value, at)).then((settled) => result(settled, at));
     // It may reject before its reader waits for it.
     checked.catch(() => undefined);
     return checked;
@@ -105,7 +103,7 @@ const isIterable = (value: unknown, ...keys: readonly symbol[]): boolean =>
 export const iterable =
   (item: Contract): Contract =>
   (value, at) => {
-    if (!isIterable(value, Symbol.iterator)) return misshapen('an array or another iterable', value, at, []);
+    if (!isIterable(value, Symbol.iterator)) throw wrongKind('an array or another iterable', value, at);
     const items = value as Iterable<unknown>;
     const place = inside(at, '[]');
     return {
@@ -119,7 +117,7 @@ export const iterable =
 export const asyncIterable =
   (item: Contract): Contract =>
   (value, at) => {
-    if (!isIterable(value, Symbol.asyncIterator, Symbol.iterator)) return misshapen('an async iterable', value, at);
+    if (!isIterable(value, Symbol.asyncIterator, Symbol.iterator)) throw wrongKind('an async iterable', value, at);
     const items = value as Partial<AsyncIterable<unknown>> & Iterable<unknown>;
     const place = inside(at, '[]');
     const open = (): AsyncIterator<unknown> => {

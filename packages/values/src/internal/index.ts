@@ -22,12 +22,11 @@ export { isPrivateAddress, isPublicAddress } from '../addresses/interfaces.js';
 export { checkJsonRow, isJsonCheck, jsonProblem, jsonProblems } from '../json/json-problem.js';
 export { contract } from '../contract/contract-namespace.js';
 export type { Contract } from '../contract/contract.js';
-export type { Place, Tolerate } from '../contract/place.js';
+export type { Place } from '../contract/place.js';
+export { strictProblem } from '../contract/strict-option.js';
 export {
   BUILT_IN_HEADER,
   isReserved,
-  NEWER_FUNCTIONS,
-  reservedFunctionName,
   reservedName,
   unreservedName,
 } from '../text/reserved-name.js';

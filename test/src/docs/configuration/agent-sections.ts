@@ -229,8 +229,8 @@ export const AGENT_SECTIONS: readonly Section[] = [
       directory: ['Where a relative path and a package are looked up.', "the file's directory"],
       timeout: 'Time limit for loading the extension; at most `"1h"`.',
       strict: [
-        'Whether its mistakes are [errors instead of warnings](../extending/checks.md#strict-mode).',
-        'as it declares, or else false',
+        'Has no effect, because [mistakes are always errors](../extending/checks.md). `false` is refused.',
+        '`true`',
       ],
       config: 'Settings of the extension. The API and the log never show them.',
     },

@@ -1,5 +1,5 @@
 import type { ConsoleEntry } from '@steppe/api';
-import { extensionClient } from '../../data/client.js';
+import { client } from '../../data/client.js';
 
 const LOAD_TIMEOUT_MS = 30_000;
 
@@ -29,7 +29,7 @@ export async function mountPage({ Name, Module }: ConsoleEntry, mount: Mount): P
     if (typeof render !== 'function') throw new Error('Its default export is not a function.');
     if (signal.aborted) return;
     onLoaded();
-    await render({ element, client: extensionClient, signal, path: path.replace(/\/$/, ''), navigate });
+    await render({ element, client, signal, path: path.replace(/\/$/, ''), navigate });
   } catch (error) {
     fail(error);
   }

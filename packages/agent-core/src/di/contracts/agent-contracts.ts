@@ -11,10 +11,8 @@ import type { StatsSection } from '../../stats/stats-section.js';
 export function agentContracts(): Readonly<Record<string, Contract>> {
   const [number, text, close] = [is.optional(is.number), is.optional(is.text), is.optional(is.callable)];
   // An unknown level would silence the whole log.
-  const sink = { level: is.newer(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
+  const sink = { level: is.optional(is.oneOf(...LOG_LEVELS)), write: is.callable, close };
   const bytes = is.valid('bytes', (chunk) => ArrayBuffer.isView(chunk));
-  // Checks may have had a member of that name, such as a status, before it had a meaning.
-  const code: Contract = (value) => (typeof value === 'string' ? value : undefined);
   return {
     '@steppe/runtime/Startable': is.object<Startable>({
       name: is.text,
@@ -27,7 +25,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
       name: is.text,
       order: number,
       role: is.oneOf('server', 'client'),
-      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text, code }))),
+      check: is.reported(is.eitherMethod(is.object({ ok: is.flag, message: is.text, code: text }))),
     }),
     '@steppe/agent/StatsSection': is.object<StatsSection>({ name: is.text, read: is.method(is.record(is.text)) }),
     '@steppe/agent/Reloadable': is.object<Reloadable>({
@@ -47,7 +45,7 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
     '@steppe/profiling/ProfileContribution': is.object<ProfileContribution>({
       name: is.text,
       collect: is.asyncMethod(profile()),
-      capture: is.newer(is.asyncMethod(profile())),
+      capture: is.optional(is.asyncMethod(profile())),
     }),
     '@steppe/rpc/RpcContribution': rpcContribution(),
     '@steppe/rpc/ReverseRpcContribution': rpcContribution(),
@@ -56,18 +54,15 @@ export function agentContracts(): Readonly<Record<string, Contract>> {
       keys: is.optional(is.list(is.text)),
       discover: is.eitherMethod(is.list(is.text)),
     }),
-    '@steppe/extension/ConsoleEntry': is.object<ConsoleEntry>(
-      {
-        name: is.text,
-        title: is.text,
-        group: text,
-        order: number,
-        requires: is.enforced(is.depending((check) => (isObject(check) ? is.object({ check: is.text }) : text))),
-        url: text,
-        page: is.optional(is.object({ source: text })),
-      },
-      { isHarmful: (_, similar) => similar === 'requires' },
-    ),
+    '@steppe/extension/ConsoleEntry': is.object<ConsoleEntry>({
+      name: is.text,
+      title: is.text,
+      group: text,
+      order: number,
+      requires: is.depending((check) => (isObject(check) ? is.object({ check: is.text }) : text)),
+      url: text,
+      page: is.optional(is.object({ source: text })),
+    }),
   };
 }
 

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { formatDurationMs, type Tolerate } from '@steppe/values/internal';
+import { formatDurationMs } from '@steppe/values/internal';
 
 const WARN_AFTER_MS = 15_000;
 const WARN_EVERY_MS = 600_000;
@@ -19,15 +19,13 @@ export interface CallLimit {
   readonly signal?: AbortSignal | undefined;
   /** How long the caller has asked it to wait. The warning and `timeoutMs` count from then. */
   readonly expectedMs?: number;
-  /** Gets the timeout instead of the caller, who keeps waiting. */
-  readonly tolerate?: Tolerate | undefined;
   /** Ends the message of the timeout. */
   readonly consequence?: () => string;
   /** Disposes of a result that comes after the timeout. */
   readonly discard?: (result: unknown) => Promise<unknown> | undefined;
 }
 
-/** Warns about slow calls of contributions, and in strict mode fails those that exceed their limit. */
+/** Warns about slow calls of contributions, and fails those that exceed their limit. */
 export class CallWatch {
   readonly #resolveDeps: () => CallWatchDeps;
   #deps: CallWatchDeps | undefined;
@@ -49,14 +47,13 @@ export class CallWatch {
   watch<T>(call: string, result: Promise<T>, limit: CallLimit): Promise<T> {
     if (this.#isClosed) return result;
     const { clock } = (this.#deps ??= this.#resolveDeps());
-    const { timeoutMs, signal, expectedMs = 0, consequence, tolerate } = limit;
+    const { timeoutMs, signal, expectedMs = 0, consequence } = limit;
     const startMs = clock.monotonic();
     return new Promise((resolve, reject) => {
       const deadlines: Timer[] = [];
       const failAfter = (ms: number, since: string): void => {
         const fail = (): void => {
           const problem = `${call} did not finish within ${formatDurationMs(ms)}${since}`;
-          if (tolerate !== undefined) return tolerate(`${problem}; the agent keeps waiting`, problem);
           release();
           void this.#discardLate(call, result, limit);
           reject(new Error(problem + (consequence?.() ?? '')));

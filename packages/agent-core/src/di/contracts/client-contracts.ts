@@ -7,14 +7,7 @@ import type {
   TaskHook,
 } from '@steppe/client';
 import type { SecretProvider, TaskLogSink, TemplateFunction } from '@steppe/extension';
-import {
-  contract as is,
-  jsonProblem,
-  viewOf,
-  type ConfigSchema,
-  type Contract,
-  type Place,
-} from '@steppe/values/internal';
+import { contract as is, viewOf, type ConfigSchema, type Contract, type Place } from '@steppe/values/internal';
 import { types } from 'node:util';
 
 const SINK_NAME = /^[\w@][\w@./-]{0,127}$/;
@@ -60,7 +53,7 @@ export function clientContracts(): Readonly<Record<string, Contract>> {
         '1 to 128 letters, digits and "_@./-"',
         (name) => typeof name === 'string' && SINK_NAME.test(name),
       ),
-      timeoutMs: is.newer(is.valid(`a number from 1 to ${MAX_SINK_TIMEOUT_MS}`, isSinkTimeout)),
+      timeoutMs: is.optional(is.valid(`a number from 1 to ${MAX_SINK_TIMEOUT_MS}`, isSinkTimeout)),
       write: is.callable,
       handleGap: is.optional(is.callable),
     }),
@@ -107,9 +100,9 @@ function taskDriver(): Contract {
   return is.object({
     name: is.text,
     order: is.optional(is.number),
-    configSchema: is.newer(is.valid('a Standard Schema', isStandardSchema)),
+    configSchema: is.optional(is.valid('a Standard Schema', isStandardSchema)),
     abilities,
-    abilitiesFor: is.newer(is.method(abilities)),
+    abilitiesFor: is.optional(is.method(abilities)),
     groupNetworks: is.optional(
       is.object({
         create: is.asyncMethod(
@@ -154,18 +147,18 @@ function runningTask(): Contract {
         signal: is.number,
         oomKilled: is.flag,
         reason: is.text,
-        mayStillRun: is.newer(is.flag),
+        mayStillRun: is.optional(is.flag),
       }),
     ),
-    processes: is.newer(is.asyncMethod(is.list(is.number))),
-    publishedPorts: is.newer(is.asyncMethod(is.list(is.number))),
+    processes: is.optional(is.asyncMethod(is.list(is.number))),
+    publishedPorts: is.optional(is.asyncMethod(is.list(is.number))),
     signal: is.asyncMethod(),
     stop: is.asyncMethod(),
     usage: is.asyncMethod(
       is.object({ memoryBytes: is.number, userMs: is.number, systemMs: is.number, pids: is.list(is.number) }),
     ),
     execute: is.optional(is.asyncMethod(command)),
-    profile: is.newer(is.asyncMethod()),
+    profile: is.optional(is.asyncMethod()),
     detach: is.asyncMethod(),
   });
 }
@@ -186,7 +179,7 @@ function allocationHook(): Contract {
   const taskHook = is.object<TaskHook>({
     setUp: action,
     references: is.optional(is.method(variables)),
-    mounts: is.newer(is.method(is.enforced(is.list(mount)))),
+    mounts: is.optional(is.method(is.list(mount))),
     secretValues: is.optional(is.method(is.iterable(is.text))),
     prepare: start,
     resume: start,
@@ -210,7 +203,7 @@ function allocationHook(): Contract {
     name: is.text,
     order: is.optional(is.number),
     onlyDeclaredTokens: is.optional(is.flag),
-    remembersFiles: is.newer(is.flag),
+    remembersFiles: is.optional(is.flag),
     attach: withAllocation(is.optional(attached)),
   });
 }
@@ -232,8 +225,8 @@ const withAllocation = (result: Contract): Contract =>
 function withCheckedMemory(allocation: AllocHookContext, at: Place): AllocHookContext {
   const remember = async (value: unknown): Promise<void> => {
     is.optional(is.storable)(value, { ...at, path: 'remember(value)' });
-    // A copy, because the value is written again with each later change of the allocation. Only plain data has one.
-    return allocation.remember(jsonProblem(value) === undefined ? structuredClone(value) : value);
+    // A copy, because the value is written again with each later change of the allocation.
+    return allocation.remember(structuredClone(value));
   };
   return viewOf(allocation, new Map([['remember', remember]]));
 }

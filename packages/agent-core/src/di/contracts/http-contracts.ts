@@ -27,8 +27,7 @@ const rooted = is.valid('a string that begins with "/"', (path) => typeof path =
 const routePath: Contract = (path, at) => {
   const shape = String(rooted(path, at)).split('/').map(segmentKind).join('');
   if (/^l+(?:\*|[:+](?:l+:)?l*)?$/.test(shape)) return path;
-  is.mistake(at, 'has an unsupported pattern; write it like /a/:id, /a/:id+/b, /a/:id/b/:name or /a/*');
-  return path;
+  throw is.violation(at, 'has an unsupported pattern; write it like /a/:id, /a/:id+/b, /a/:id/b/:name or /a/*');
 };
 
 /** `l` for a literal, `:` for a parameter, `+` for one with slashes, `*` for a subtree, and `?` for anything else. */
@@ -37,9 +36,6 @@ function segmentKind(segment: string): string {
   if (/^:\w+\+?$/.test(segment)) return segment.endsWith('+') ? '+' : ':';
   return /^[:*]|[{}?]/.test(segment) ? '?' : 'l';
 }
-
-/** Keys with which the author of a route has meant to restrict it. */
-const MISPLACED_CHECKS = /^(acls?|require[sd]?|askedWhereAnswered|precheck)$/i;
 
 function route(): Contract {
   const option = is.optional(is.flag);
@@ -52,12 +48,11 @@ function route(): Contract {
       mutates: option,
       cors: option,
       confidential: option,
-      revealsSecrets: is.newer(is.flag),
+      revealsSecrets: option,
       webSocket: option,
-      // Only the API's description shows it, which is no reason to keep an agent from starting.
       summary: is.optional(is.text),
       describes: is.optional(description()),
-      body: is.newer(is.object({ shape: is.object({}), isOptional: option, read: is.callable })),
+      body: is.optional(is.object({ shape: is.object({}), isOptional: option, read: is.callable })),
       validatesOwnBody: option,
       role: is.optional(
         is.object({
@@ -70,17 +65,17 @@ function route(): Contract {
       commonParameters: option,
       configurableParameter: is.optional(is.text),
       answeredBy: is.optional(answeredBy()),
-      acl: is.optional(is.depending((given) => (isObject(given) ? rule : is.enforced(rule)))),
+      acl: is.optional(rule),
       parameters: is.optional(is.method(is.anything)),
       validateFirst: option,
       handle: is.eitherMethod(reply()),
     },
-    { exact: true, isHarmful: (key, similar) => MISPLACED_CHECKS.test(key) || similar === 'confidential' },
+    { exact: true },
   );
   return (value, listed) => {
     const path = isObject(value) ? value['path'] : undefined;
     const at = typeof path === 'string' ? { ...listed, subject: `${listed.subject}: route ${path}`, path: '' } : listed;
-    const checked = members(value, { ...at, role: 'result' }) as object;
+    const checked = members(value, at) as object;
     if ('acl' in checked) return checked;
     throw is.violation(at, 'has no member acl; give it a rule, or "acl: undefined" to let everyone call it');
   };
@@ -119,10 +114,9 @@ function answeredBy(): Contract {
 
 function aclRule(): Contract {
   const plain = is.valid('the name of an ACL check without arguments, such as "NodeRead"', isPlainCheck);
-  const withArguments = is.enforced(is.object({ check: is.text }));
-  // A request fails at a check whose name is unknown.
+  const withArguments = is.object({ check: is.text });
   const check = is.depending((value) => (typeof value === 'string' ? plain : withArguments));
-  const ofRequest = is.object({ label: is.text, of: is.enforced(is.method(is.optional(withArguments))) });
+  const ofRequest = is.object({ label: is.text, of: is.method(is.optional(withArguments)) });
   // The pipeline compares the entries of both lists by identity.
   const views = new WeakMap<object, unknown>();
   const requirement: Contract = (value, at) => {
@@ -130,23 +124,19 @@ function aclRule(): Contract {
     if (!views.has(value)) views.set(value, ofRequest(value, at));
     return views.get(value);
   };
-  const listed = is.list(requirement);
-  const requirements = is.depending((value) => (Array.isArray(value) ? listed : is.enforced(listed)));
-  const isHarmful = (key: string, similar = ''): boolean =>
-    MISPLACED_CHECKS.test(key) || ['requires', 'askedWhereAnswered', 'strict', 'precheck'].includes(similar);
+  const requirements = is.list(requirement);
   return is.object<AclRule>(
     {
       requires: requirements,
       askedWhereAnswered: is.optional(requirements),
       later: is.optional(is.text),
-      filteredBy: is.newer(is.text),
-      handlerChecks: is.newer(is.list(is.object({ label: is.text, of: is.callable }))),
+      filteredBy: is.optional(is.text),
+      handlerChecks: is.optional(is.list(is.object({ label: is.text, of: is.callable }))),
       strict: is.optional(is.flag),
-      precheck: is.newer(is.method(is.enforced(is.optional(check)))),
-      // It only chooses the wording of a refusal.
+      precheck: is.optional(is.method(is.optional(check))),
       tokenErrors: is.optional(is.oneOf('denied', 'plain', 'explained')),
     },
-    { exact: true, isHarmful },
+    { exact: true },
   );
 }
 
@@ -170,6 +160,6 @@ function reply(): Contract {
     chunks: { status, headers, body: is.asyncIterable(bytes) },
   };
   const known = is.variant('kind', kinds);
-  const other = is.enforced(is.valid('a reply, such as json(value) or empty()', () => false));
+  const other = is.valid('a reply, such as json(value) or empty()', () => false);
   return is.depending((value) => (isObject(value) && Object.hasOwn(kinds, String(value['kind'])) ? known : other));
 }

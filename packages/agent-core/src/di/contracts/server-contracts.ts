@@ -1,7 +1,7 @@
 import type { AclResource, Authenticator, EventSubscriber } from '@steppe/extension';
 import { placementRuleContract } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
-import { contract as is, type Contract, isJsonCheck, isObject, viewOf } from '@steppe/values/internal';
+import { contract as is, type Contract, isJsonCheck, isObject } from '@steppe/values/internal';
 
 /** The contracts of what extends the server role, by the id of the token. Workers lack its packages, and so some types. */
 export function serverContracts(): Readonly<Record<string, Contract>> {
@@ -9,10 +9,6 @@ export function serverContracts(): Readonly<Record<string, Contract>> {
   const decision = is.object({ refusals: texts, warnings: texts, job: is.optional(is.object({})) }, { exact: true });
   const principal = is.object({ name: is.text, policies: texts, roles: texts, expiresAtMs: number }, { exact: true });
   const refusal = is.object({ refuse: is.text });
-  // A promise is truthy, whatever it resolves with.
-  const isOpen = is.intercepted((call, args, at) =>
-    is.flag(is.enforced(is.immediate(is.anything))(call(...args), at), at),
-  );
   const event = is.object({
     Topic: is.text,
     Type: is.text,
@@ -27,19 +23,16 @@ export function serverContracts(): Readonly<Record<string, Contract>> {
     name: is.text,
     order: number,
     timeoutMs: number,
-    admit: is.enforced(is.eitherMethod(is.optional(decision))),
+    admit: is.eitherMethod(is.optional(decision)),
   });
   return {
-    // The region checks the jobs that a rule has changed.
-    '@steppe/extension/JobAdmission': (rule, at) => viewOf(admission(rule, at) as object, new Map([[is.PLACE, at]])),
+    '@steppe/extension/JobAdmission': admission,
     '@steppe/extension/Authenticator': is.object<Authenticator>({
       name: is.text,
       order: number,
-      authenticate: is.enforced(
-        is.eitherMethod(
-          is.optional(
-            is.depending((result) => (isObject(result) && result['refuse'] !== undefined ? refusal : principal)),
-          ),
+      authenticate: is.eitherMethod(
+        is.optional(
+          is.depending((result) => (isObject(result) && result['refuse'] !== undefined ? refusal : principal)),
         ),
       ),
     }),
@@ -60,14 +53,14 @@ export function serverContracts(): Readonly<Record<string, Contract>> {
     '@steppe/state/StateTable': table(),
     '@steppe/agent/EventSource': is.object({
       table: is.text,
-      observe: is.newer(is.callable),
+      observe: is.optional(is.callable),
       written: is.method(is.list(event)),
       deleted: is.method(is.optional(event)),
     }),
     '@steppe/agent/SearchContext': is.object({
       name: is.text,
       table: is.object({ name: is.text }),
-      isOpen,
+      isOpen: is.method(is.flag),
       ids: is.method(is.iterable(is.text)),
       names: is.optional(is.method(is.iterable(is.list(match)))),
     }),
@@ -91,7 +84,7 @@ function table(): Contract {
     name: is.text,
     key: is.method(stored),
     codec: is.object({
-      check: is.depending((given) => (isJsonCheck(given) ? plainData : is.newer(check))),
+      check: is.depending((given) => (isJsonCheck(given) ? plainData : is.optional(check))),
       encode: is.method(stored),
       decode: is.method(row),
       decodeChanges: is.optional(is.method(row)),

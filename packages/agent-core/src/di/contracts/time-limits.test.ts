@@ -13,14 +13,14 @@ type Contribution = TaskDriver & AllocationHook & Reloadable;
 const HOUR_MS = 3_600_000;
 const never = (): Promise<never> => new Promise(() => undefined);
 
-function limit(point: string, contribution: object, tolerate?: (message: string) => void) {
+function limit(point: string, contribution: object) {
   const clock = new SimClock();
   const warn = jest.fn<Logger['warn']>();
   const calls = new CallWatch(() => ({ clock, logger: viewOf(silentLogger, new Map([['warn', warn]])) }));
   const view = withTimeLimits(
     Symbol.for(`@steppe/${point}`),
     contribution,
-    { subject: 'acme', path: '', tolerate },
+    { subject: 'acme', path: '' },
     calls,
   ) as Contribution;
   const abort = new AbortController();
@@ -123,18 +123,4 @@ test('slow calls of one method share a warning every ten minutes, until the agen
     ['15s', '10m15s'].map((waited) => ['still waiting for a contribution', { call: 'acme: start()', waited }]),
   );
   expect(outcomes.map(({ state }) => state)).toEqual(['pending', 'pending']);
-});
-
-test('outside of strict mode, a limit is only reported, and a late result counts', async () => {
-  const [late, reports] = [new Deferred<object>(), [] as string[]];
-  const { view, clock } = limit('agent/Reloadable', { reload: () => late.promise }, (text) => reports.push(text));
-  const outcome = follow(view.reload({} as never));
-  await clock.advance(HOUR_MS);
-  expect([outcome.state, reports]).toEqual([
-    'pending',
-    ['acme: reload() did not finish within 1m0s; the agent keeps waiting'],
-  ]);
-  late.resolve({});
-  await clock.advance(0);
-  expect(outcome.state).toBe('resolved');
 });

@@ -70,7 +70,7 @@ const runningTask: Limiter = (value, scope) => {
 };
 
 /** Gives up on a task that has not exited some time after `stop`, whether that hangs, fails or has no effect. */
-function withStopLimit(task: RunningTask, { subject, path, calls, tolerate }: Scope): RunningTask {
+function withStopLimit(task: RunningTask, { subject, path, calls }: Scope): RunningTask {
   const abandoned = new Deferred<TaskExit>();
   const exit = Promise.race([task.exit, abandoned.promise]);
   // It may reject before its reader waits for it.
@@ -81,7 +81,7 @@ function withStopLimit(task: RunningTask, { subject, path, calls, tolerate }: Sc
     const consequence = (): string => `${failure}; the task may still be running`;
     const ended = Promise.allSettled([task.exit]);
     try {
-      await calls.watch(`${subject}: ${path}stop()`, ended, { expectedMs, timeoutMs: GRACE_MS, consequence, tolerate });
+      await calls.watch(`${subject}: ${path}stop()`, ended, { expectedMs, timeoutMs: GRACE_MS, consequence });
     } catch (error) {
       abandoned.resolve({ exitCode: -1, signal: 0, oomKilled: false, reason: errorMessage(error), mayStillRun: true });
       throw error;
@@ -121,8 +121,8 @@ function allocationHook(): Limiter {
 const members =
   (each: Readonly<Record<string, Limiter>>): Limiter =>
   (value, scope) => {
-    // Outside of strict mode, a contract passes on values of any kind.
-    if (Object(value) !== value) return value;
+    // A hook may have nothing to attach.
+    if (value === undefined) return value;
     const replaced = new Map<PropertyKey, unknown>();
     for (const [key, limiter] of Object.entries(each)) {
       const member: unknown = Reflect.get(value as object, key);
@@ -146,7 +146,7 @@ const limited =
   (...args: unknown[]): Promise<unknown> => {
     const inner = { ...scope, path: `${scope.path}.` };
     const answer = Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
-    return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, { ...limitOf(args), tolerate: scope.tolerate });
+    return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, limitOf(args));
   };
 
 const signalOf = (options: unknown): AbortSignal | undefined => (options as Partial<TaskStart> | undefined)?.signal;

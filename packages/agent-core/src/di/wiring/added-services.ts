@@ -6,7 +6,6 @@ import { contracts } from '../contracts/contracts.js';
 import { withTimeLimits } from '../contracts/time-limits.js';
 import { ExtensionWarnings } from './extension-warnings.js';
 import { pointName } from './service-names.js';
-import { yieldNames } from './taken-names.js';
 
 const DEACTIVATION_TIMEOUT_MS = 5_000;
 
@@ -29,30 +28,16 @@ export class AddedServices {
   readonly #primitives = new Map<string, string>();
   readonly #deactivations: Deactivation[] = [];
   readonly #calls: CallWatch;
-  #hasAny = false;
-  readonly #knowsBuiltIns: boolean;
+  /** False if the program passes in the built-in modules too. */
+  readonly knowsBuiltIns: boolean;
   #deactivated: Promise<void> | undefined;
 
-  /** @param knowsBuiltIns - false if the program passes in the built-in modules too */
   constructor(calls: CallWatch, { knowsBuiltIns }: { readonly knowsBuiltIns: boolean }) {
     this.#calls = calls;
-    this.#knowsBuiltIns = knowsBuiltIns;
-  }
-
-  /** Of several contributions with one name, the first of which this is true counts as the built-in one. */
-  readonly mayBeBuiltIn = (instance: object): boolean => !this.#knowsBuiltIns || !this.#origins.has(instance);
-
-  /** The contributions to a point, as the service that collects them gets them. */
-  collected(point: unknown, values: readonly unknown[]): readonly unknown[] {
-    const checked = values.map((each) => this.checked(point, each));
-    if (!this.#hasAny || !contracts().has(point) || checked.includes(undefined)) return checked;
-    const { mayBeBuiltIn, warnings } = this;
-    const originOf = (each: object): string | undefined => this.originOf(each);
-    return yieldNames(pointName(point), checked as readonly object[], { originOf, mayBeBuiltIn, warnings });
+    this.knowsBuiltIns = knowsBuiltIns;
   }
 
   created(origin: string, instance: unknown): void {
-    this.#hasAny = true;
     if (Object(instance) === instance) this.#origins.set(instance as object, origin);
     else this.#primitives.set(typeof instance, origin);
   }
@@ -66,10 +51,10 @@ export class AddedServices {
     const origin = Object(value) === value ? this.#origins.get(value as object) : this.#primitives.get(typeof value);
     const check = origin === undefined ? undefined : contracts().get(point);
     if (origin === undefined || check === undefined) return value;
-    const place = contract.placeOf(origin, pointName(point), value, this.warnings.toleranceOf(origin));
+    const place = contract.placeOf(origin, pointName(point), value);
     const view = withTimeLimits(point, check(value, place), place, this.#calls);
     const { name } = Object(value) as { readonly name?: unknown };
-    if (this.#knowsBuiltIns && typeof name === 'string' && isReserved(name)) this.warnings.nameReserved(place.subject);
+    if (this.knowsBuiltIns && typeof name === 'string' && isReserved(name)) this.warnings.nameReserved(place.subject);
     this.created(origin, view);
     return view;
   }

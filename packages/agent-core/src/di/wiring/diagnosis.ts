@@ -3,7 +3,7 @@ import type { ServiceIdentifier } from 'inversify';
 import type { AddedBinding } from './added-binding.js';
 import type { Override, Wiring } from './module-loader.js';
 import { isSameClassName, pointName, serviceName } from './service-names.js';
-import { ASYNC_ADVICE, WiringProblem } from './wiring-problem.js';
+import { ASYNC_ADVICE, RENAME_ADVICE, WiringProblem } from './wiring-problem.js';
 
 export type Role = 'server' | 'client';
 
@@ -56,8 +56,11 @@ export class Diagnosis {
     if (duplicates.length > 0)
       return `${originsOf(duplicates)}: ${ambiguous} is bound more than once; use rebind to replace it`;
     const point = pointOf(problem);
-    const contributors = bindings.filter(({ service }) => pointName(service) === point);
-    if (contributors.length > 0) return `${problem}; ${point} is bound by ${originsOf(contributors)}`;
+    const remedy = problem.startsWith('two ') ? `. ${RENAME_ADVICE}` : '';
+    const contributors = bindings.filter(
+      ({ service }) => pointName(service).replace(/^(Reverse)?RpcContribution$/, 'RpcEndpoint') === point,
+    );
+    if (contributors.length > 0) return `${problem}; ${point} is bound by ${originsOf(contributors)}${remedy}`;
     const classes = bindings.filter(({ type, isCreated }) => type !== undefined && !isCreated);
     if (text.startsWith('Unexpected asynchronous service') && classes.length > 0) {
       const names = classes.map(({ name }) => name).join(' or ');

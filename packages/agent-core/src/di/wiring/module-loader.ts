@@ -13,7 +13,7 @@ import type { AddedServices } from './added-services.js';
 import { ownCopy, publishedClasses } from './class-copies.js';
 import { pointName, serviceName } from './service-names.js';
 import { ASYNC_ADVICE, refusePromise, WiringProblem } from './wiring-problem.js';
-import { Wrappers } from './wrappers.js';
+import { checkReplacement, watchRebound } from './wrappers.js';
 
 /** A call that only has an effect if its service is bound. */
 export interface Override {
@@ -38,7 +38,6 @@ export class ModuleLoader implements Wiring {
   readonly bound = new Set<ServiceIdentifier>();
   readonly builtIn = new Set<ServiceIdentifier>();
   readonly misses: Override[] = [];
-  readonly wrappers: Wrappers;
   bindings: AddedBinding[] = [];
   /** Until the agent is resolved. Later, a service may ask its context for an asynchronous one. */
   isComposing = true;
@@ -51,7 +50,6 @@ export class ModuleLoader implements Wiring {
   constructor(container: Container, services: AddedServices) {
     this.#container = container;
     this.#services = services;
-    this.wrappers = new Wrappers(services.warnings);
   }
 
   loadBuiltIn(module: ContainerModule): void {
@@ -114,7 +112,8 @@ export class ModuleLoader implements Wiring {
 
   /** Call after the last module, so that no handler of theirs comes after the checks. */
   watchRebound(): void {
-    this.wrappers.watchRebound(this.#container, this.bindings, (service) => this.#makeObservable(service));
+    for (const binding of this.bindings)
+      if (this.#mayBeBuiltIn(binding.service)) watchRebound(this.#container, binding);
   }
 
   #observe(options: ContainerModuleLoadOptions, origin: string): ContainerModuleLoadOptions {
@@ -170,19 +169,19 @@ export class ModuleLoader implements Wiring {
     const what = `onActivation of ${serviceName(service)}`;
     const guarded = this.#guarded(handler, origin, what);
     return (context, instance) => {
-      const run = (): unknown => guarded(context, instance);
-      const own = ownCopy(service, this.builtIn);
-      // A user's own token may have the name of a built-in one. `composeAgent` does not tell them apart.
-      const isBuiltIn = this.builtIn.size === 0 || this.builtIn.has(own);
-      const result = isBuiltIn ? this.wrappers.wrap({ service: own, origin }, instance, run) : run();
+      const result = guarded(context, instance);
       if (result === instance) return result;
-      if (result === undefined) {
-        this.#mistake(origin, `${what} must return the instance or a replacement`);
-        return instance;
-      }
+      if (result === undefined) throw new WiringProblem(`${origin}: ${what} must return the instance or a replacement`);
+      const own = ownCopy(service, this.builtIn);
+      if (this.#mayBeBuiltIn(own)) checkReplacement({ service: own, origin }, result, () => instance);
       this.#services.created(origin, result);
       return result;
     };
+  }
+
+  /** A user's own class may be a token too. `composeAgent` does not tell it from a built-in one. */
+  #mayBeBuiltIn(service: ServiceIdentifier): boolean {
+    return typeof service !== 'function' || this.builtIn.size === 0 || this.builtIn.has(service);
   }
 
   #add(service: ServiceIdentifier, origin: string): AddedBinding {
@@ -202,18 +201,7 @@ export class ModuleLoader implements Wiring {
     if (service === undefined)
       throw new WiringProblem(`${origin}: a token is undefined; check the spelling of its import`);
     if (typeof service !== 'string' || ![...contracts().keys()].some((point) => pointName(point) === service)) return;
-    const problem = `"${service}" is a string; import the token ${service} instead`;
-    // A rule that is never asked would let everything pass.
-    if (service === 'JobAdmission' || service === 'PlacementRule') throw new WiringProblem(`${origin}: ${problem}`);
-    this.#mistake(origin, problem);
-  }
-
-  /** @throws WiringProblem in strict mode */
-  #mistake(origin: string, problem: string): void {
-    const message = `${origin}: ${problem}`;
-    const tolerate = this.#services.warnings.toleranceOf(origin);
-    if (tolerate === undefined) throw new WiringProblem(message);
-    tolerate(message, message);
+    throw new WiringProblem(`${origin}: "${service}" is a string; import the token ${service} instead`);
   }
 
   /** Makes a function of a module fail with its origin if it throws or is asynchronous. */

@@ -1,38 +1,17 @@
 import type { ServiceIdentifier } from 'inversify';
-import { isSameClassName, pointName, serviceName } from './service-names.js';
+import { pointName, serviceName } from './service-names.js';
 
 // Services are listed by name, because the worker does not contain all packages.
 
-/**
- * The services whose wrappers inherit what they lack, because the agent needs members that some release did not have. Task
- * drivers do not belong here: a wrapper that restricts one must not gain its other methods.
- */
-const GROWN_SERVICES = [
+/** The tokens that are symbols, but have a class as their type. */
+const CLASSES: ReadonlySet<string> = new Set([
   'Agent',
-  'AllocHealth',
-  'ArtifactsHook',
-  'ClientRuntime',
-  'DefaultClientRuntime',
-  'DefaultMembership',
   'DefaultMetrics',
-  'DeploymentWatcher',
-  'EngineStateStore',
   'EvalBroker',
   'HeapSampler',
-  'Leadership',
-  'MetricsRegistry',
-  'NodeAllocations',
-  'NodeRegistry',
   'ReverseLink',
   'RpcServer',
-  'SchedulerThreads',
-  'ServicesHook',
-  'StateBackups',
-  'StateEvents',
-  'StateReads',
-  'StateTable',
-  'TemplatesHook',
-];
+]);
 
 /** The required members of interfaces, which the built-in classes cannot tell, because they may have more. */
 const INTERFACES: Readonly<Record<string, string>> = {
@@ -73,18 +52,21 @@ const INTERFACES: Readonly<Record<string, string>> = {
   WorkerPool: 'workers configuration reconfigure setLeading',
 };
 
-export const hasGrown = (service: ServiceIdentifier): boolean =>
-  GROWN_SERVICES.some((name) => isSameClassName(name, pointName(service)));
-
-/** The members that every implementation needs; `undefined` if they are not known. Contributions have contracts instead. */
-export function requiredMembers(service: ServiceIdentifier): readonly string[] | undefined {
-  if (typeof service === 'function') return membersOf(Object(service.prototype) as object);
-  if (!serviceName(service).startsWith('@steppe/')) return undefined;
-  return INTERFACES[pointName(service).replace(/^Default/, '')]?.split(' ');
+/**
+ * The members that every implementation needs; none if they are not known. Contributions have contracts instead.
+ * @param readInner - returns the built-in instance, or `undefined` if it is not known
+ */
+export function requiredMembers(service: ServiceIdentifier, readInner: () => unknown): readonly string[] {
+  const membersOfInner = (): readonly string[] => membersOf(Object(readInner()) as object);
+  if (typeof service === 'function')
+    return [...new Set([...membersOf(Object(service.prototype) as object), ...membersOfInner()])];
+  if (!serviceName(service).startsWith('@steppe/')) return [];
+  const name = pointName(service);
+  return CLASSES.has(name) ? membersOfInner() : (INTERFACES[name.replace(/^Default/, '')]?.split(' ') ?? []);
 }
 
 /** Own and inherited members, without those of every object. */
-export const membersOf = (value: object | null): readonly string[] =>
+const membersOf = (value: object | null): readonly string[] =>
   value === null
     ? []
     : [...Object.getOwnPropertyNames(value).filter((key) => !(key in {})), ...membersOf(Reflect.getPrototypeOf(value))];

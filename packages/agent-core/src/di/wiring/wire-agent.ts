@@ -17,8 +17,6 @@ export interface ModuleEntry {
   readonly module: ContainerModule;
   /** Names a module that is not built in, such as `extension "policy"`. Only such modules are checked. */
   readonly origin?: string;
-  /** Whether its mistakes are errors instead of warnings. Default: false. */
-  readonly strict?: boolean | undefined;
 }
 
 /**
@@ -29,12 +27,12 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
   const calls = new CallWatch(() => ({ clock: container.get(Clock), logger: container.get(Logger).named('agent') }));
   const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });
-  for (const { origin, strict } of entries)
-    if (origin !== undefined && strict !== true) services.warnings.tolerate(origin);
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
   container.bind(AddedServices).toConstantValue(services);
-  container.bind<ContributionGuard>(CONTRIBUTION_GUARD).toConstantValue((point, all) => services.collected(point, all));
+  container
+    .bind<ContributionGuard>(CONTRIBUTION_GUARD)
+    .toConstantValue((point, all) => all.map((each) => services.checked(point, each)));
   try {
     for (const { module, origin } of entries) {
       if (origin === undefined) loader.loadBuiltIn(module);
@@ -47,18 +45,14 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     const agent = container.get(Agent);
     loader.isComposing = false;
     diagnosis.checkUse();
-    START_WARNINGS.set(agent, services.warnings.atStart);
+    START_WARNINGS.set(agent, services.warnings.given);
     services.warnings.connect(container.get(Logger).named('agent'));
     return agent;
   } catch (error) {
-    // A tolerated mistake can fail the service that gets it, which knows nothing of its origin.
-    const suspects = (error as Partial<Error> | undefined)?.name === 'TypeError' ? services.warnings.atStart : [];
-    const message = [`cannot compose the agent: ${diagnosis.explain(error)}`, ...suspects].join('; ');
+    const message = `cannot compose the agent: ${diagnosis.explain(error)}`;
     void services.deactivate({ clock: new SystemClock(), logger: silentLogger });
     const cause = error instanceof WiringProblem ? (error.cause ?? error) : error;
     throw new SteppeError({ code: 'AGENT_WIRING_INVALID' }, message, { cause });
-  } finally {
-    loader.wrappers.removeMarks();
   }
 }
 

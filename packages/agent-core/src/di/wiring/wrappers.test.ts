@@ -12,7 +12,7 @@ class Service {
   term(): object {
     return this.#owner;
   }
-  leader(): void {}
+  readonly leader = undefined;
   peers(): void {}
   onDidChange(): void {}
   create(): void {}
@@ -20,15 +20,11 @@ class Service {
 }
 type Wrap = (inner: Service) => object;
 
-const GROWN = 'Leadership';
-const STABLE = 'GroupNetworks';
-
 describe.each(['onActivation', 'rebind'] as const)('a wrapper from %s', (way) => {
-  function compose(name: string, wrap: Wrap, { strict = false } = {}) {
+  function compose(name: string, wrap: Wrap) {
     const [token, builtIn] = [Symbol.for(`@steppe/test/${name}`), Symbol.for(`@steppe/test/Default${name}`)];
     const container = new Container({ defaultScope: 'Singleton' });
     const services = new AddedServices(new CallWatch(jest.fn<never>()), { knowsBuiltIns: true });
-    if (!strict) services.warnings.tolerate('acme');
     const loader = new ModuleLoader(container, services);
     const inner = new Service();
     let given: object | undefined;
@@ -46,56 +42,29 @@ describe.each(['onActivation', 'rebind'] as const)('a wrapper from %s', (way) =>
     loader.load(module, 'acme');
     loader.watchRebound();
     const service = container.get<Service>(token);
-    loader.wrappers.removeMarks();
-    return { service, given, inner, warnings: services.warnings.atStart };
+    return { service, given };
   }
 
-  test('gets every call if it is a proxy with only a get trap', () => {
+  test('may be a proxy with only a get trap, also if a member has no value', () => {
     const term = jest.fn();
     const get = (inner: Service) => (_: object, key: string) => (key === 'term' ? term : Reflect.get(inner, key));
-    const { service, given, warnings } = compose(GROWN, (inner) => new Proxy({}, { get: get(inner) }));
+    const { service, given } = compose('Leadership', (inner) => new Proxy({}, { get: get(inner) }));
     service.term();
-    expect([service === given, term.mock.calls, warnings]).toEqual([true, [[]], []]);
+    expect([service === given, term.mock.calls]).toEqual([true, [[]]]);
   });
 
-  test('keeps its identity, its keys and its spies when it inherits', () => {
-    const leader = jest.fn();
-    const { service, given, inner, warnings } = compose(GROWN, () => ({ leader }), { strict: true });
-    expect([service === given, service.leader === leader, Object.keys(service)]).toEqual([true, true, ['leader']]);
-    expect([service.isLeader, service.term() === inner.term()]).toEqual([true, true]);
-    expect(warnings).toEqual([expect.stringMatching(/^acme: .*Leadership lacks isLeader, peers, term, onDidChange;/)]);
-    expect(Object.getOwnPropertyDescriptor(service, 'term')).toMatchObject({ writable: true, configurable: true });
+  test.each<[string, string, Wrap]>([
+    ['Leadership', 'isLeader, peers, term, onDidChange', () => ({ leader: undefined })],
+    ['Leadership', 'isLeader, peers, term, onDidChange', () => new Proxy({}, {})],
+    ['GroupNetworks', 'create, remove', (inner) => ({ ...(inner as object) })],
+    ['GroupNetworks', 'remove', () => ({ create: jest.fn() })],
+    ['EvalBroker', 'isLeader, term, peers, onDidChange, create, remove', (inner) => ({ ...(inner as object) })],
+  ])('of %s is refused if it lacks %s', (name, lost, wrap) => {
+    expect(() => compose(name, wrap)).toThrow(`acme: the replacement of @steppe/test/${name} lacks ${lost}; implement`);
   });
 
-  test.each([Object.freeze, (own: object) => new Proxy(own, {})])('inherits behind a proxy if it must: %#', (seal) => {
-    const { service, inner } = compose(GROWN, () => seal({ leader: jest.fn() }));
-    service.leader();
-    expect(service.term()).toBe(inner.term());
-    expect(Reflect.get(service, 'leader')).toHaveBeenCalledTimes(1);
-  });
-
-  test('inherits from each agent that shares it', () => {
-    const shared = {};
-    for (const { service, inner } of [compose(GROWN, () => shared), compose(GROWN, () => shared)])
-      expect(service.term()).toBe(inner.term());
-  });
-
-  test('is refused in strict mode if a spread has lost members', () => {
-    const copy: Wrap = (inner) => ({ ...(inner as object) });
-    expect(() => compose(STABLE, copy, { strict: true })).toThrow(
-      /^acme: .*GroupNetworks lacks create, remove, because/,
-    );
-    expect(compose(STABLE, copy).warnings).toEqual([expect.stringContaining('lacks create, remove;')]);
-  });
-
-  test('may leave members out on purpose, and does not gain them', () => {
-    const { service, warnings } = compose(STABLE, () => ({ create: jest.fn() }), { strict: true });
-    expect(['remove' in service, warnings]).toEqual([false, [expect.stringContaining('lacks remove;')]]);
-  });
-
-  test('may be a spread that has every required member', () => {
-    const wrap: Wrap = (inner) => ({ ...(inner as object), create: jest.fn(), remove: jest.fn() });
-    const { service, inner, warnings } = compose(STABLE, wrap, { strict: true });
-    expect([Reflect.ownKeys(service), Reflect.ownKeys(inner), warnings]).toEqual([['create', 'remove'], [], []]);
+  test('needs only the members of the interface', () => {
+    const { service, given } = compose('GroupNetworks', () => Object.freeze({ create: jest.fn(), remove: jest.fn() }));
+    expect(service).toBe(given);
   });
 });

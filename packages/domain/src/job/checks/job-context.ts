@@ -1,5 +1,4 @@
 import { goQuote } from '@steppe/values';
-import { unreservedName } from '@steppe/values/internal';
 import { limitProblems } from '../../namespace/limits.js';
 import type { Namespace } from '../../namespace/namespace.js';
 import type { Job } from '../job.js';
@@ -51,7 +50,5 @@ function without(
   denied: readonly string[] = [],
 ): readonly string[] {
   const [good, bad] = [new Set(allowed), new Set(denied)];
-  return [...new Set(names)].filter(
-    (name) => bad.has(name) || bad.has(unreservedName(name)) || (good.size > 0 && !good.has(name)),
-  );
+  return [...new Set(names)].filter((name) => bad.has(name) || (good.size > 0 && !good.has(name)));
 }

@@ -11,7 +11,6 @@ import { Deferred } from '@steppe/runtime';
 import { failedDeployment } from '@steppe/scheduler';
 import { DEPLOYMENTS, JOBS } from '@steppe/state';
 import { jobSpec } from '@steppe/testing';
-import { contract } from '@steppe/values/internal';
 import { Deployments } from '../../deployments/deployments.js';
 import { StateBackedDeploymentStore } from '../../deployments/state-backed-deployment-store.js';
 import { PeriodicJobs } from '../../launches/periodic-jobs.js';
@@ -141,20 +140,9 @@ describe('a broken rule is named, and admits nothing', () => {
     ['tasks[0].config.at cannot be stored as JSON', changingTask({ config: { at: new Date(0) } })],
     ['unknown field "taskGroups[0].tasks[0].User"', changingTask({ User: 'nobody' })],
     ['unknown field "taskGroups[0].tasks[0].Leader"', changingTask({ Leader: false })],
-  ])('%s fails it in strict mode, and is otherwise a warning', async (text, admit) => {
-    const problems: string[] = [];
-    const ruleWith = (tolerate?: (problem: string) => void) =>
-      ({ name: 'a', admit, [contract.PLACE]: { subject: 'acme', path: '', tolerate } }) as JobAdmission;
-    await expect(serverWith(ruleWith()).register()).rejects.toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
-    await serverWith(ruleWith((problem) => void problems.push(problem))).register();
-    expect([region.job()?.id, problems[0]]).toEqual(['web', expect.stringContaining(text)]);
-  });
-
-  test('a priority that JSON would change fails it in strict mode', async () => {
-    const admit = changing({ priority: Number.NaN });
-    const rule = { name: 'a', admit, [contract.PLACE]: { subject: 'acme', path: '' } } as JobAdmission;
-    const text = 'job.priority cannot be stored as JSON';
-    await expect(serverWith(rule).register()).rejects.toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
+    ['job.priority cannot be stored as JSON', changing({ priority: Number.NaN })],
+  ])('a change that would be lost fails it: %s', async (text, admit) => {
+    await expect(serverWith(admit as Admit).register()).rejects.toMatchObject(rejection('JOB_ADMISSION_FAILED', text));
     expect([region.job(), region.logger.messages('error')]).toEqual([undefined, ['job admission failed']]);
   });
 

@@ -9,7 +9,6 @@ import { goQuote } from '@steppe/values';
 import { checkJob } from '../admit-job.js';
 import type { JobSettings } from '../job-settings.js';
 import { NAMESPACE_RULE } from './namespace-rule.js';
-import { contract, type Place } from '@steppe/values/internal';
 import { decodeResult } from './rule-result.js';
 import type { Verdict } from './verdict.js';
 
@@ -75,11 +74,7 @@ export class RuleChain {
     const result = await raceDeadline(limits, (limited) =>
       rule.admit({ ...this.#request, job }, { signal: limited, reader }),
     );
-    const {
-      refusals = [],
-      warnings = [],
-      job: changed,
-    } = decodeResult(result, job, (problem) => this.#reportLoss(rule, label, problem));
+    const { refusals = [], warnings = [], job: changed } = decodeResult(result, job);
     for (const text of refusals) this.#refusals.add(`${label}: ${text}`);
     for (const text of warnings) this.#warnings.add(`${label}: ${text}`);
     if (changed === undefined || sameSpecification(changed, job)) return [];
@@ -89,14 +84,6 @@ export class RuleChain {
     const problems = checked.problems.filter((problem) => !known.includes(problem));
     if (problems.length === 0 && !sameSpecification(checked.job, job)) this.#job = frozenCopy(checked.job);
     return problems;
-  }
-
-  /** An agent gives each rule its mode and its log. Without one, the author of the job is warned. */
-  #reportLoss(rule: JobAdmission, label: string, problem: string): void {
-    const at = Reflect.get(rule, contract.PLACE) as Place | undefined;
-    if (at === undefined) this.#warnings.add(`${label}: ${problem}`);
-    else if (at.tolerate === undefined) throw new Error(problem);
-    else contract.mistake({ ...at, path: 'admit():' }, problem);
   }
 
   /** Fills in defaults and validates. The limits of the namespace apply only to the final job, through their rule. */

@@ -27,9 +27,6 @@ const FIXED_FIELDS = ['id', 'namespace', 'region', ...SERVER_FIELDS] as const;
 const RESULT_KEYS: ReadonlySet<string> = new Set(['refusals', 'warnings', 'job']);
 const EXPECTED = 'expected undefined, or an object with refusals, warnings or job';
 
-/** Is told about a part of a changed job that will not be stored as it is. It throws to fail the rule. */
-type OnLoss = (problem: string) => void;
-
 /** A job with the specification of another one. */
 export const withSpecification = (job: Job, source: Job): Job => ({
   ...source,
@@ -40,7 +37,7 @@ export const withSpecification = (job: Job, source: Job): Job => ({
  * Decodes what a rule has returned for a job. Strict, so that a misspelt refusal does not admit the job.
  * @throws an `Error` that says what is wrong
  */
-export function decodeResult(result: unknown, job: Job, onLoss: OnLoss): AdmissionResult {
+export function decodeResult(result: unknown, job: Job): AdmissionResult {
   if (result === undefined) return {};
   if (Object.prototype.toString.call(result) !== '[object Object]') throw new Error(`invalid result: ${EXPECTED}`);
   const fields = result as Readonly<Record<string, unknown>>;
@@ -50,7 +47,7 @@ export function decodeResult(result: unknown, job: Job, onLoss: OnLoss): Admissi
   return {
     refusals: decodeTexts(fields, 'refusals'),
     warnings: decodeTexts(fields, 'warnings'),
-    job: changed === undefined || changed === job ? undefined : decodeChanged(changed, job, onLoss),
+    job: changed === undefined || changed === job ? undefined : decodeChanged(changed, job),
   };
 }
 
@@ -60,20 +57,20 @@ function decodeTexts(fields: Readonly<Record<string, unknown>>, key: string): re
   throw new Error(`invalid result: ${key} must be an array of strings`);
 }
 
-function decodeChanged(returned: unknown, job: Job, onLoss: OnLoss): Job {
+function decodeChanged(returned: unknown, job: Job): Job {
   if (typeof returned !== 'object' || returned === null) throw new Error('invalid result: job must be an object');
   const unknown = Object.keys(returned).find((key) => !(key in JOB_WIRE.fields));
   if (unknown !== undefined) throw new Error(unknownField(unknown));
   const lossy = jsonProblem(returned);
   // The settings of a driver may have integers that only a bigint can hold.
   if (lossy !== undefined && lossy.path !== jsonProblem(job)?.path)
-    onLoss(`job${lossy.path} cannot be stored as JSON, because it is ${lossy.kind}`);
+    throw new Error(`job${lossy.path} cannot be stored as JSON, because it is ${lossy.kind}`);
   const given = returned as Job;
   const fixed = FIXED_FIELDS.find((field) => JSON.stringify(given[field]) !== JSON.stringify(job[field]));
   if (fixed !== undefined) throw new Error(`a rule cannot change the field "${fixed}" of a job`);
   const decoded = throughJson(given);
   const dropped = droppedField(given, decoded);
-  if (dropped !== undefined) onLoss(unknownField(dropped.slice(1)));
+  if (dropped !== undefined) throw new Error(unknownField(dropped.slice(1)));
   const changed = withSpecification(job, decoded);
   const problem = changeProblem(changed, job);
   if (problem !== undefined) throw new Error(problem);
