@@ -35,7 +35,7 @@ function boostDocument(id: string, _term: string, stored?: { readonly titles: re
   const weights: readonly (readonly [RegExp, number])[] = [
     [/\/docs\/(?:start|jobs|operating)\//, 1],
     [/\/docs\/(?:concepts|extending|alone)\/|-api\.html/, 0.8],
-    [/\/docs\/(?:internals|design|benchmarks)|\/(?:differences|earlier-versions)\.html|\/[A-Z]+\.html/, 0.25],
+    [/\/docs\/(?:internals|design|benchmarks)|\/differences\.html|\/[A-Z]+\.html/, 0.25],
   ];
   return (weights.find(([pattern]) => pattern.test(id))?.[1] ?? 0.45) * (stored?.titles.length === 0 ? 1.5 : 1);
 }

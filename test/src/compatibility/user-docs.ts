@@ -6,7 +6,7 @@ import { isPrivate } from './entry-reports.js';
 function isForUsers({ path }: Document): boolean {
   const owner = /^(?:packages|apps)\/([\w-]+)\/README\.md$/.exec(path)?.[1];
   if (owner !== undefined) return !isPrivate(`@steppe/${owner}`);
-  return /^(?:README\.md|examples\/|docs\/(?!internals\/|design\.md|reference\/earlier))/.test(path);
+  return /^(?:README\.md|examples\/|docs\/(?!internals\/|design\.md))/.test(path);
 }
 
 /** The manual without its pages for contributors, and the READMEs of the published packages. */

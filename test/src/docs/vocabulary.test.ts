@@ -59,7 +59,7 @@ test('comments and documents use the terms of the glossary', () => {
   expect(findings).toEqual([]);
 });
 
-test('guides leave the versions of Steppe to docs/reference/earlier-versions.md', () => {
+test('guides leave the versions of Steppe to the changelog', () => {
   const guides = ['start', 'concepts', 'jobs', 'operating', 'extending', 'alone'].flatMap((name) =>
     filesIn(join(root, 'docs', name)).filter((path) => path.endsWith('.md')),
   );
