@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
+import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 export interface Note<Subject> {
@@ -19,7 +20,7 @@ export interface Machine {
 }
 
 /** The most harmful are first. */
-export const JOB_NOTES: readonly Note<Job>[] = [];
+export const JOB_NOTES: readonly Note<Job>[] = [RUN_NOTE];
 
 /** The most harmful are first. */
-export const MACHINE_NOTES: readonly Note<Machine>[] = [];
+export const MACHINE_NOTES: readonly Note<Machine>[] = [PROXY_NOTE];
