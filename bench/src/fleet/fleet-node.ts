@@ -81,7 +81,7 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   const allocLink = new RpcAllocLink(rpc, logger, volumeChanges);
   const region = new RegionGuard({ store: noRegionStore, machine: identity.id, logger });
   const settings = { seeds: () => seeds, introToken: new Secret(introToken) };
-  const base = { ...deps, identity, link: new RpcServerLink(rpc) };
+  const base = { ...deps, identity, link: new RpcServerLink(rpc, logger) };
   const { servers, caller, discovery, rebalancer } = createServerParts(settings, { ...base, resolve: systemResolver });
   const reporter = new AllocReporter({
     ...deps,

@@ -1,9 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
-import { createServer, type AddressInfo } from 'node:net';
 import { deriveClientKey, parseClientKey } from './handshake/client-key.js';
-import { HandshakeChannel } from './handshake/handshake-channel.js';
-import { encodeHello } from './handshake/hello.js';
 import type { RpcSecurity } from './handshake/security.js';
 import { rpcEndpoint } from './method/rpc-endpoint.js';
 import { defineRpcMethod } from './method/rpc-method.js';
@@ -75,23 +72,6 @@ test.each([
   ['agents with the cluster key', clusterKeys(KEY_A)],
 ])('the holder of a client key cannot pose as a server to %s', async (_, victim) => {
   await expect(meet(clusterKeys(...partsOfClientKey()), victim)).rejects.toMatchObject({ detail: { reason: 'key' } });
-});
-
-test('a client names the fix when a server of an earlier release answers with proofs', async () => {
-  const listener = createServer((socket) => {
-    socket.on('error', () => undefined).resume();
-    const channel = new HandshakeChannel(socket);
-    channel.writeBytes(
-      encodeHello({ identity: SERVER, direction: 'forward', authentication: 'cluster-key', hasClientKey: false }),
-    );
-    channel.write({ proofs: [] });
-  });
-  await new Promise<void>((resolve) => listener.listen(0, '127.0.0.1', resolve));
-  const call = agents
-    .client({ security: clientKeysOf(KEY_A) })
-    .call(addressOf(listener.address() as AddressInfo), Role, null);
-  await expect(call).rejects.toThrow('upgrade the servers first');
-  await new Promise((resolve) => listener.close(resolve));
 });
 
 test('a client with the cluster key is served, and the server warns once', async () => {

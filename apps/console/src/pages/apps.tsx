@@ -3,7 +3,6 @@ import { Link } from 'wouter-preact';
 import { hasAcl } from '../data/use-allowed.js';
 import { useOutage } from '../data/use-outage.js';
 import { DataTable, type Column } from '../parts/data-table.js';
-import { Empty } from '../parts/empty.js';
 import { Moment, msOf } from '../parts/moment.js';
 import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
@@ -51,27 +50,23 @@ export function Apps() {
   ];
   return (
     <Page title="Apps">
-      {apps.status === 404 ? (
-        <Empty icon={Rocket} title="The servers are too old to list apps. Their jobs are in the list of jobs." />
-      ) : (
-        <Shown live={apps}>
-          {(rows) => (
-            <DataTable
-              caption="Apps"
-              rows={rows}
-              keyOf={appLink}
-              columns={columns}
-              icon={Rocket}
-              nothing={hasAcl ? <NothingVisible what="apps" /> : 'There are no apps yet.'}
-              hint={
-                <p>
-                  Run <code>steppe deploy</code> in the directory of a Node.js project.
-                </p>
-              }
-            />
-          )}
-        </Shown>
-      )}
+      <Shown live={apps}>
+        {(rows) => (
+          <DataTable
+            caption="Apps"
+            rows={rows}
+            keyOf={appLink}
+            columns={columns}
+            icon={Rocket}
+            nothing={hasAcl ? <NothingVisible what="apps" /> : 'There are no apps yet.'}
+            hint={
+              <p>
+                Run <code>steppe deploy</code> in the directory of a Node.js project.
+              </p>
+            }
+          />
+        )}
+      </Shown>
     </Page>
   );
 }

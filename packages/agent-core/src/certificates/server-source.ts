@@ -4,7 +4,7 @@ import type { AgentConfig } from '@steppe/config';
 import { isJoinQuery } from '@steppe/config/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { isIP } from 'node:net';
 import type { JoinResolver } from '../join/join-resolver.js';
 import { NodeRenewCertificate, type IssuedCertificate, type RenewalRequest } from '../rpc/certificate-methods.js';
@@ -50,8 +50,7 @@ export class ServerSource implements CertificateSource {
         return (await this.#reissueForOwnAddress(issued, host, renewal, signal)) ?? issued;
       } catch (error) {
         signal.throwIfAborted();
-        const isOld = isSteppeError(error, 'RPC_METHOD_UNKNOWN');
-        problems.push(`${address}: ${isOld ? 'the server is too old to issue certificates' : errorMessage(error)}`);
+        problems.push(`${address}: ${errorMessage(error)}`);
       }
     }
     const cause = problems.join('; ') || 'no servers are known';

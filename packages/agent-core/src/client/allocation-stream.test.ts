@@ -81,12 +81,6 @@ test('a failed stream fails its poll, and the next one starts anew', async () =>
   expect(await poll(2)).toEqual(reply(3));
 });
 
-test('a server of an earlier release is asked for a stream only once', async () => {
-  const { poll, streams } = setUp([new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown')], [reply(3)]);
-  expect([await poll(1), await poll(2), await poll(2, { server: 'two' })]).toEqual([CALLED, CALLED, reply(3)]);
-  expect(streams.map(({ server }) => server)).toEqual(['one', 'two']);
-});
-
 test('a reply that is too large is requested again without the allocations', async () => {
   const { poll, calls } = setUp([reply(2), new SteppeError({ code: 'RPC_MESSAGE_TOO_LARGE' }, 'too large')]);
   await poll(1);

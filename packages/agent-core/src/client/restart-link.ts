@@ -21,13 +21,13 @@ async function callAny<Request, Reply>(
     return await Promise.any(servers.map(async (server) => rpc.call(server, method, request, options)));
   } catch (error) {
     const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
-    throw errors.find(isTooOld) ?? errors[0] ?? new Error('no servers are known');
+    throw (
+      errors.find((each) => !isSteppeError(each, 'RPC_UNREACHABLE')) ?? errors[0] ?? new Error('no servers are known')
+    );
   } finally {
     others.abort();
   }
 }
-
-const isTooOld = (error: unknown): boolean => isSteppeError(error, 'RPC_METHOD_UNKNOWN');
 
 async function callAsNode<Request, Reply>(
   { nodeId, secretId, region, servers, tls }: NodeAccess,
@@ -52,13 +52,9 @@ async function callAsNode<Request, Reply>(
   }
 }
 
-/** For commands that restart a client. It does not use the running agent, which may be of an earlier release, or hang. */
+/** For commands that restart a client. It does not use the running agent, which may hang. */
 export const RESTART_LINK: RestartLink = {
-  announce: (node) =>
-    callAsNode(node, NodeAnnounceRestart, {}).catch((error: unknown) => {
-      if (!isTooOld(error)) throw error;
-      return undefined;
-    }),
+  announce: (node) => callAsNode(node, NodeAnnounceRestart, {}),
   findLosses: (node, sinceIndex) => callAsNode(node, NodeGetRestartLosses, { sinceIndex }),
 };
 
@@ -79,7 +75,7 @@ export class RestartAnnouncer {
       const { waitMs } = await callAny(NodeAnnounceRestart, proofOf(client), { servers: client.servers(), rpc });
       logger.info('told the servers of the restart', { wait_ms: waitMs });
     } catch (error) {
-      if (!isTooOld(error)) logger.warn('failed to tell the servers of the restart', { error: errorMessage(error) });
+      logger.warn('failed to tell the servers of the restart', { error: errorMessage(error) });
     }
   }
 }

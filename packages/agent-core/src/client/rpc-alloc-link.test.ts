@@ -9,16 +9,15 @@ const NODE = { id: 'n', secret: new Secret('s') };
 const options = { signal: new AbortController().signal };
 const tooLarge = (): Error => new SteppeError({ code: 'RPC_MESSAGE_TOO_LARGE' }, 'too large');
 
-/** @param chunks - the reply to a stream; without them, the server is of an earlier release */
+/** @param chunks - the reply to a stream */
 function linkTo(
   answer: (request: never) => unknown,
-  chunks?: readonly Buffer[],
+  chunks: readonly Buffer[] = [],
 ): { link: RpcAllocLink; logger: RecordingLogger } {
   const logger = new RecordingLogger();
   const rpc = {
     call: async (_server: string, _method: unknown, request: never) => answer(request),
     async *stream() {
-      if (chunks === undefined) throw new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown');
       yield* chunks;
     },
   };
@@ -26,13 +25,15 @@ function linkTo(
 }
 
 test('an allocation that does not fit into a message does not keep the node from getting the others', async () => {
-  const { link, logger } = linkTo(({ ids }: { ids: string[] }) => {
-    if (ids.length > 2 || ids.includes('huge')) throw tooLarge();
-    return { allocations: ids };
-  });
+  const { link } = linkTo(
+    ({ ids }: { ids: string[] }) => {
+      if (ids.length > 2 || ids.includes('huge')) throw tooLarge();
+      return { allocations: ids };
+    },
+    [Buffer.from('["huge"]')],
+  );
   const query = { ids: ['a', 'huge', 'b', 'c', 'd'], minIndex: 0 };
-  expect(await link.allocations('server', NODE, query, options)).toEqual(['a', 'b', 'c', 'd']);
-  expect(logger.messages('warn')).toHaveLength(1);
+  expect(await link.allocations('server', NODE, query, options)).toEqual(['a', 'huge', 'b', 'c', 'd']);
 });
 
 test('a report that does not fit into a message is reduced to its status, and the others are sent whole', async () => {

@@ -40,8 +40,6 @@ export class RpcAllocLink {
   readonly #rpc: RpcClient;
   readonly #logger: Logger;
   readonly #volumes: VolumeChanges | undefined;
-  /** Servers of earlier releases, which only answer single polls. */
-  readonly #withoutStreams = new Set<string>();
   #stream: AllocationStream | undefined;
 
   constructor(rpc: RpcClient, logger: Logger, volumes?: VolumeChanges) {
@@ -104,14 +102,9 @@ export class RpcAllocLink {
     };
     const { ids: wanted, ...rest } = query;
     await callInBatches(wanted, fetch, async (allocId) => {
-      try {
-        const request = { ...proof(node), ...rest, allocId };
-        const chunks = this.#rpc.stream(server, AllocRead, request, { signal, timeoutMs: RESPONSE_TIMEOUT_MS });
-        fetched.push((await json(chunks)) as AssignedAllocation[]);
-      } catch (error) {
-        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
-        this.#logger.warn('allocation cannot run: its job exceeds the RPC message size limit', { alloc_id: allocId });
-      }
+      const request = { ...proof(node), ...rest, allocId };
+      const chunks = this.#rpc.stream(server, AllocRead, request, { signal, timeoutMs: RESPONSE_TIMEOUT_MS });
+      fetched.push((await json(chunks)) as AssignedAllocation[]);
     });
     return fetched.flat();
   }
@@ -152,15 +145,9 @@ export class RpcAllocLink {
     open?.close();
     this.#stream = undefined;
     // The first list comes from the leader.
-    if (request.minIndex === 0 || this.#withoutStreams.has(server)) return undefined;
+    if (request.minIndex === 0) return undefined;
     this.#stream = new AllocationStream(this.#rpc, server, request, options);
-    try {
-      return await this.#stream.next(options.signal);
-    } catch (error) {
-      if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
-      this.#withoutStreams.add(server);
-      return undefined;
-    }
+    return this.#stream.next(options.signal);
   }
 }
 

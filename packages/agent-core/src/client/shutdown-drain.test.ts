@@ -47,7 +47,6 @@ test('asks for a forced drain', async () => {
 
 test.each([
   ['no server has responded for 15s: RPC_UNREACHABLE', () => fail('RPC_UNREACHABLE'), 15_000],
-  ['the servers are too old', () => fail('RPC_METHOD_UNKNOWN'), 0],
   ['NODE_NOT_FOUND', () => fail('NODE_NOT_FOUND'), 0],
   ['the drain was canceled', () => 'canceled', 500],
   ['not finished within 1m35s', () => 'draining', 95_000],

@@ -113,9 +113,6 @@ export async function callServers<Request, Reply>(
         errors.push(error);
       }
     }
-    if (errors.length > 0 && errors.every((error) => isSteppeError(error, 'RPC_METHOD_UNKNOWN'))) {
-      throw new Error('the servers are too old for drain_on_shutdown: upgrade them, or use "node drain"');
-    }
     if (clock.monotonic() >= giveUpAtMs) {
       const cause = errors.length === 0 ? 'no servers are known' : errorMessage(errors.at(-1));
       throw new Error(`no server has responded for ${formatDurationMs(UNREACHABLE_MS)}: ${cause}`);

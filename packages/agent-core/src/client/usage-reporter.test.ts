@@ -2,7 +2,7 @@ import { expect, jest, test } from '@jest/globals';
 import type { UsageReport } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import { silentLogger } from '@steppe/runtime';
-import { Secret, SteppeError } from '@steppe/values';
+import { Secret } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { UsageReporter } from './usage-reporter.js';
 
@@ -28,8 +28,6 @@ test('reports as often as the leader asks', async () => {
   expect(await sentOfNine(async () => ({ intervalMs: 45_000 }))).toEqual([0, 3, 6]);
 });
 
-test('tries again with the next sample, but only once a minute with servers of an earlier release', async () => {
+test('tries again with the next sample', async () => {
   expect(await sentOfNine(() => Promise.reject(new Error('unreachable')))).toHaveLength(9);
-  const unknown = new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown method');
-  expect(await sentOfNine(() => Promise.reject(unknown))).toEqual([0, 4, 8]);
 });

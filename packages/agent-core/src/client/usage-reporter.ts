@@ -4,7 +4,7 @@ import { USAGE_INTERVAL_MS, type UsageReport } from '@steppe/domain/internal';
 import { MAX_REPORTED_ALLOCATIONS } from '@steppe/domain/schema/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { NodeReportUsage } from '../rpc/usage-methods.js';
 
 export interface UsageReporterDeps {
@@ -16,8 +16,6 @@ export interface UsageReporterDeps {
 
 /** Ends before the next sample. */
 const TIMEOUT_MS = 10_000;
-/** How often servers of an earlier release are tried. */
-const UNSUPPORTED_INTERVAL_MS = 60_000;
 
 /** Runs the sampler, and sends its samples to the leader. A lost report is not repeated: the next one replaces it. */
 export class UsageReporter implements Startable {
@@ -52,7 +50,6 @@ export class UsageReporter implements Startable {
       const { intervalMs } = await rpc.call(server, NodeReportUsage, report, { signal, timeoutMs: TIMEOUT_MS });
       this.#pause(intervalMs);
     } catch (error) {
-      if (isSteppeError(error, 'RPC_METHOD_UNKNOWN')) this.#pause(UNSUPPORTED_INTERVAL_MS);
       // Heartbeats already warn about servers that do not answer.
       if (!signal.aborted) logger.debug('failed to report resource usage', { error: errorMessage(error) });
     }

@@ -5,7 +5,7 @@ import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
 export class VolumeChanges {
   readonly #clock: Clock;
   readonly #sleep: WakeableSleep;
-  /** Empty until the first answer; `undefined` while no poll reports changes, as with a server of an earlier release. */
+  /** Empty until the first answer; `undefined` while no poll reports changes, as after a failure. */
   #stamp: string | undefined;
   #hasAsked = false;
 
@@ -21,7 +21,7 @@ export class VolumeChanges {
     return this.#stamp ?? '';
   }
 
-  /** @param stamp - `undefined` if the poll has failed, or its answer has none */
+  /** @param stamp - `undefined` if the poll has failed */
   endPoll(stamp: string | undefined): void {
     if (stamp !== this.#stamp) this.#sleep.wake();
     this.#stamp = stamp;

@@ -1,5 +1,6 @@
 import type { HeartbeatReply } from '@steppe/domain';
 import type { RpcClient } from '@steppe/rpc';
+import type { Logger } from '@steppe/runtime';
 import { RpcServerLink } from '../client/rpc-server-link.js';
 import type { AgentClock } from './agent-clock.js';
 
@@ -7,8 +8,8 @@ import type { AgentClock } from './agent-clock.js';
 export class TimedServerLink extends RpcServerLink {
   readonly #clock: AgentClock;
 
-  constructor(rpc: RpcClient, clock: AgentClock) {
-    super(rpc);
+  constructor(rpc: RpcClient, clock: AgentClock, logger: Logger) {
+    super(rpc, logger);
     this.#clock = clock;
   }
 

@@ -22,8 +22,7 @@ export function clientClosedPorts({ ports, client, rpc, ...deps }: ClientClosedP
     read: (server, version, signal) =>
       read(server, { id: client.nodeId, secret: client.nodeSecret }, version, { signal }),
     servers: () => client.servers(),
-    // Servers of earlier releases list none. No agent needs this port, so it then admits nobody.
-    onChange: (addresses) => ports.setRegion(addresses ?? []),
+    onChange: (addresses) => ports.setRegion(addresses),
   });
   return {
     name: reservedName('closed-ports-addresses'),

@@ -44,10 +44,12 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
   );
   provide(
     bind(ServerLink),
-    { rpc: RpcClient, identity: AgentIdentity, clock: AgentClock },
-    ({ rpc, identity, clock }) =>
+    { rpc: RpcClient, identity: AgentIdentity, clock: AgentClock, logger: namedLogger('client') },
+    ({ rpc, identity, clock, logger }) =>
       // The leader measures the clocks of servers, and more often.
-      identity.roles.server ? new RpcServerLink(rpc, { isOfServer: true }) : new TimedServerLink(rpc, clock),
+      identity.roles.server
+        ? new RpcServerLink(rpc, logger, { isOfServer: true })
+        : new TimedServerLink(rpc, clock, logger),
   );
   provide(
     bind(ReverseSelf),

@@ -49,7 +49,7 @@ export class InstalledVersion extends DutyService {
       readFile(this.#file, 'utf8').catch(() => ''),
       signal,
     );
-    // The file is missing during an installation, and in releases up to 0.3.0.
+    // The file is missing during an installation.
     const installed = /"([\w.+-]{1,40})"/.exec(text)?.[1] ?? 'unknown';
     const other = installed === BUILD.steppeVersion ? undefined : installed;
     if (other === this.#other) return;

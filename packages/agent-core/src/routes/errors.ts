@@ -53,7 +53,7 @@ export const AGENT_ERRORS = {
   REQUEST_LOG_UNAVAILABLE: { status: 503, text: (reason: string) => reason },
   HOST_TARGETS_CONFLICT: { status: 400, text: 'Can only forward to either client node or server' },
   IDENTITY_NODE_MISSING: { status: 400, text: 'no local Node and node_id not provided' },
-  IDENTITY_MISSING: { status: 404, text: 'the node has no identity: it is not registered, or its servers are too old' },
+  IDENTITY_MISSING: { status: 404, text: 'the node has no identity: it is not registered' },
   REMOTE_EXEC_DISABLED: { status: 403, text: 'Permission denied: this node has disable_remote_exec' },
   COMMAND_INVALID: { status: 400, text: (reason: string) => reason },
   SERVER_ADDRESS_MISSING: { status: 400, text: 'missing server address' },

@@ -28,7 +28,6 @@ export class HostRoutes implements HttpRouteContribution {
           name: (name) => name,
           unnamed: 'this-agent',
           acceptsEmptyName: true,
-          olderServersForward: true,
         },
         handle: async ({ parameters, agentId }) => {
           const data = await read();

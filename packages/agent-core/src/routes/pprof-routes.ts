@@ -75,7 +75,6 @@ export class PprofRoutes implements HttpRouteContribution {
           name: ({ target }) => target,
           unnamed: 'server',
           acceptsEmptyName: true,
-          olderServersForward: true,
         },
         handle: async ({ parameters: { name, seconds, debug, gc, format, sinceMs, durationMs = 0 }, signal }) => {
           switch (name) {

@@ -37,7 +37,6 @@ export class SelfRoutes implements HttpRouteContribution {
       summary: 'Read the configuration, member and statistics of an agent.',
       describes: { query: NAMED_AGENT_QUERY, reply: AGENT_SELF },
       ...NAMED_AGENT,
-      answeredBy: { ...NAMED_AGENT.answeredBy, olderServersForward: true },
       // Nomad: clients read their own agent's settings with the region of their other requests.
       ignoresRegion: true,
       acl: { requires: ['AgentRead'], tokenErrors: 'explained' },

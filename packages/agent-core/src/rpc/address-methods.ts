@@ -16,7 +16,7 @@ const schema = nodeRequest({
 });
 export type AddressesQuery = Infer<typeof schema>;
 
-/** A blocking query for the addresses of the region's machines. Any server answers it. Earlier releases lack it. */
+/** A blocking query for the addresses of the region's machines. Any server answers it. */
 export const NodeGetAddresses = newerMethod(
   defineRpcMethod<AddressesQuery, AddressChanges>('Node.GetAddresses', { callers: ['server', 'client'], schema }),
 );

@@ -40,8 +40,8 @@ const callers = ['server', 'client'] as const;
 
 const MAX_DESCRIPTION_LENGTH = 512;
 
-/** Earlier releases do not send `resolvesTokenReferences`. */
-export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences?: boolean }>(
+/** A server of 0.6.0 sends the secrets of tokens to nodes unless all others reply with `resolvesTokenReferences`. */
+export const StatusPing = defineRpcMethod<null, { readonly pong: true; readonly resolvesTokenReferences: true }>(
   'Status.Ping',
   { callers, schema: v.null() },
 );
@@ -103,7 +103,7 @@ export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery,
   'Node.GetClientAllocs',
   { callers, schema: allocationsQuery },
 );
-/** The replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. Earlier releases lack it. */
+/** The replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. */
 export const NodeWatchAllocs = fleetMethod(
   defineRpcStream<NodeProof & AllocationsQuery, AllocationIndexes>('Node.WatchAllocs', {
     callers,
@@ -119,7 +119,7 @@ export const AllocGetAllocs = defineRpcMethod<
   schema: ALLOCATIONS_REQUEST,
 });
 const ALLOCATION_REQUEST = nodeRequest({ allocId: name, minIndex: count, onlyDeclaredTokens: option });
-/** One allocation that does not fit into a message, as the JSON of a list. Earlier releases lack it. */
+/** One allocation that does not fit into a message, as the JSON of a list. */
 export const AllocRead = newerMethod(
   defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
     callers,

@@ -3,7 +3,7 @@ import { UnexpectedResponse } from '../errors.js';
 const isAboutObject = (code: string): boolean => /^(?:JOIN_TOKEN|NODE|SERVER|REGION)_/.test(code);
 
 /**
- * Sends a request to a route that Nomad and older agents lack, and explains their reply.
+ * Sends a request to a route that Nomad lacks, and explains its reply.
  * @param feature - such as `join tokens`
  */
 export async function sendSteppeOnly<T>(feature: string, send: () => Promise<T>): Promise<T> {

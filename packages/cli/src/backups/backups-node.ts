@@ -1,14 +1,9 @@
 // The node of the backups gets a management token and the keys of the region, so it is never left to the scheduler.
 import type { ApiClient, NodeListStub } from '@steppe/api';
-import { compareVersionTexts } from '@steppe/domain/internal';
+import { steppeVersionIn, UNNAMED_VERSION, versionRefusal } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
 import { serversOf } from '../machine/addresses.js';
 import { resolveNodeId } from '../node/node-lookup.js';
-
-/** The first version that keeps other tokens out of the namespace of the backups. */
-const GUARDING_VERSION = '0.6.0-dev';
-/** This commit reports that version too. */
-const FIXES_OF_0_5 = '0067fc2d';
 
 /** Keeps the earlier node while that can run the job. @param given - the value of -node */
 export async function chooseNode(
@@ -18,7 +13,7 @@ export async function chooseNode(
 ): Promise<NodeListStub> {
   const { Members, ServerRegion } = await client.get('/v1/agent/members');
   const members = Members.filter(({ Status, Tags }) => Status !== 'left' && Tags?.['region'] === ServerRegion);
-  for (const { Name, Tags } of members) requireVersion(`server ${Name}`, Tags?.['build'], Tags?.['revision']);
+  for (const { Name, Tags } of members) requireVersion(`server ${Name}`, Tags?.['build']);
   const hosts = new Set(serversOf(members).flatMap(({ api, bound }) => [api.host, bound?.host]));
   const wanted = given === undefined ? earlier : await resolveNodeId(client, given);
   const usable: NodeListStub[] = [];
@@ -34,8 +29,7 @@ export async function chooseNode(
         ? 'Found no ready node on the machine of a server. Pass -node with one that you trust with a management token; see `steppe node status`.'
         : `The node ${given} is not ready, eligible and connected; see \`steppe node status\`.`,
     );
-  const { Attributes } = await client.get('/v1/node/{id}', { id: node.ID });
-  requireVersion(`node ${node.Name}`, node.Version, Attributes?.['nomad.revision']);
+  requireVersion(`node ${node.Name}`, node.Version);
   return node;
 }
 
@@ -45,10 +39,8 @@ const isUsable = async (client: ApiClient, { ID: id, Status, SchedulingEligibili
   SchedulingEligibility === 'eligible' &&
   (await client.get('/v1/join/status/{id}', { id })).Problem === '';
 
-function requireVersion(agent: string, build = '', revision = ''): void {
-  const [, version = '0.0.0'] = build.split('+steppe.');
-  if (compareVersionTexts(version, GUARDING_VERSION) < 0 || revision.startsWith(FIXES_OF_0_5))
-    throw new Error(
-      `Upgrade the ${oneLine(agent)} first. Its version would let other tokens reach the secrets of the backups.`,
-    );
+/** An agent that is too old would let other tokens reach the secrets of the backups, even if it is down now. */
+function requireVersion(agent: string, build: string | undefined): void {
+  const refusal = versionRefusal(`The ${oneLine(agent)}`, steppeVersionIn(build) ?? UNNAMED_VERSION);
+  if (refusal !== undefined) throw new Error(`${refusal}.`);
 }

@@ -193,15 +193,13 @@ test('enable refuses what cannot work, before it changes anything', async () => 
     [`-keep-daily=-1 ${URL}`]: 'negative',
     [`-memory=64 ${URL}`]: 'at least',
     [URL]: 'Pass -node',
-    [`-node=${shop.node.id} ${URL}`]: 'Upgrade the node',
+    [`-node=${shop.node.id} ${URL}`]: 'upgrade it to 0.6.0 first',
   };
   for (const [line, text] of Object.entries(refusals))
     expect(await shop.run(`backups enable ${line}`)).toMatchObject(refusal(text));
   const old = { Name: 'old', Status: 'failed', Tags: { region: 'global', build: '2.0.6+steppe.0.5.0' } };
   shop.intercept['GET /v1/agent/members'] = () => ({ body: { ServerRegion: 'global', Members: [old] } });
-  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('Upgrade the server old'));
-  Object.assign(old.Tags, { build: '2.0.6+steppe.0.6.0-dev', revision: '0067fc2d00' });
-  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('Upgrade the server old'));
+  expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('The server old runs Steppe 0.5.0'));
   await shop.useToken();
   expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('management token'));
 });

@@ -49,6 +49,8 @@ export class FailureCauses {
   readonly io: CliIo;
   #denial: Exchange | undefined;
   #stream: Exchange | undefined;
+  /** The last request that an agent of Steppe has refused, perhaps because it is too old for it. */
+  #refused: Exchange | undefined;
   #failure: ConnectionFailed | undefined;
   #reportedDenial: Exchange | undefined;
   #reportedAdvice: string | undefined;
@@ -84,6 +86,8 @@ export class FailureCauses {
     const { request, response, failure } = exchange;
     // The command has outlasted an outage.
     if (response !== undefined && this.#reportedAdvice === this.#failure?.advice) this.#reportedAdvice = undefined;
+    if (response !== undefined && response.status !== 403 && response.header('x-steppe-error'))
+      this.#refused = exchange;
     if (failure !== undefined) this.#failure = failure;
     else if (response?.status === 403) {
       if (ACL_CODES.test(response.header('x-steppe-error') ?? '')) this.#denial = exchange;
@@ -94,12 +98,19 @@ export class FailureCauses {
   }
 
   /** The lines that follow the command's own output. Never rejects. */
-  async lines(): Promise<readonly string[]> {
-    const advice = this.#reportedAdvice === undefined ? [] : [this.#reportedAdvice];
+  async lines(exitCode: number): Promise<readonly string[]> {
+    const outdated = exitCode === 0 ? undefined : await this.#findVersionRefusal();
+    const advice = [this.#reportedAdvice, outdated].filter((line) => line !== undefined);
     if (this.#reportedDenial === undefined) return advice;
     const { explainDenial } = await import('./explain-denial.js');
     const lines = [...advice, ...(await explainDenial(this.#reportedDenial))];
     return this.#isInLine && lines.length > 0 ? ['', ...lines] : lines;
+  }
+
+  async #findVersionRefusal(): Promise<string | undefined> {
+    if (this.#refused === undefined || this.io.checksVersion === true) return undefined;
+    const { transport, request } = this.#refused;
+    return (await import('../shared/agent-version.js')).findVersionRefusal(transport, request);
   }
 
   #notice(text: string, suspect: Exchange | undefined): void {

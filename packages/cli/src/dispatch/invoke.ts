@@ -6,8 +6,16 @@ import type { CommandEntry } from '../shared/command-group.js';
 import { UsageError, type Command } from '../shared/command.js';
 import { FailureCauses } from './failure-causes.js';
 
+/**
+ * The commands that rely on what the servers of Steppe do, and so refuse an old agent before they send it anything. The
+ * others use Nomad's API or only read, and ask for the version only after the agent has refused a request.
+ */
+const CHECKS_VERSION =
+  /^(?:app|backups|deploy|ingress|join-token|machine (?:add|list|remove)|notifications|tls ca rotate)(?: |$)/;
+
 /** Runs a command with the words after its name. @returns the exit code */
-export async function invoke(entry: CommandEntry, words: readonly string[], io: CliIo): Promise<number> {
+export async function invoke(entry: CommandEntry, words: readonly string[], given: CliIo): Promise<number> {
+  const io = CHECKS_VERSION.test(entry.name) ? { ...given, checksVersion: true } : given;
   const command = await entry.load();
   const own = command.hasTrailingCommand === true ? words.slice(0, 1) : words;
   if (own.some((word) => /^--?(h|help)$/.test(word))) {
@@ -19,7 +27,7 @@ export async function invoke(entry: CommandEntry, words: readonly string[], io: 
     return run({ entry, command }, words, io);
   const causes = new FailureCauses(io);
   const code = await causes.watch(() => run({ entry, command }, words, causes.io));
-  for (const line of await causes.lines()) io.writeError(`${line}\n`);
+  for (const line of await causes.lines(code)) io.writeError(`${line}\n`);
   return code;
 }
 

@@ -27,7 +27,7 @@ interface Report {
 type Query = { readonly query: Readonly<Record<string, string>> };
 
 const DAY = 86_400_000;
-const BUILD = '2.0.6+steppe.0.3.0';
+const BUILD = '2.0.6+steppe.0.7.0';
 const SERVERS = ['a.global', 'b.global', 'c.global'];
 const STATE = { encrypted: 'true', backup_interval: '1h0m0s', backup_age: '5s', backup_exists: 'true' };
 const DISK = { Path: '/data', SizeBytes: 1e11, AvailableBytes: 5e10, Inodes: 1_000, FreeInodes: 900 };
@@ -178,7 +178,8 @@ test.each<[string, string, string, Script]>([
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_interval: '0s' } } })],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_error: 'ENOSPC' } } })],
   ['servers.backups', 'warning', B, ofB({ stats: { state: { ...STATE, backup_age: '3h0m0s' } } })],
-  ['agents.versions', 'warning', N1, nodes(node('n1', { Version: '2.0.6+steppe.0.2.0' }))],
+  ['agents.versions', 'warning', N1, nodes(node('n1', { Version: '2.0.6+steppe.0.6.0' }))],
+  ['agents.versions', 'critical', N1, nodes(node('n1', { Version: '2.0.6+steppe.0.5.0' }))],
   [
     'agents.versions',
     'warning',
@@ -262,7 +263,9 @@ test.each<[string, Script, string]>([
   ['another token', { 'GET /v1/operator/raft/configuration': DENIED }, 'a majority of the voters is down'],
 ])('a voter that was forced to leave still counts, with %s', async (_, peers, cause) => {
   const { Findings } = await examine({
-    'GET /v1/agent/health': { server: { ok: false, message: 'no leader: the etcd cluster has no quorum' } },
+    'GET /v1/agent/health': {
+      server: { ok: false, message: 'no leader: the etcd cluster has no quorum', code: 'NO_QUORUM' },
+    },
     'GET /v1/status/leader': () => ({ body: '""' }),
     ...members(member('a.global'), member('b.global', 'left')),
     ...peers,

@@ -43,13 +43,8 @@ export function steppeDestination({ address, client }: Connection, overwrite: bo
   };
 }
 
-/** None if the server is of an earlier version, which does not know the kind. */
 export const fetchImportedKeys = (
   client: ApiClient,
   kind: ImportRequest['Kind'],
   signal?: AbortSignal,
-): Promise<readonly string[]> =>
-  client.get('/v1/operator/import', { kind }, { signal }).catch((error: unknown) => {
-    if (error instanceof UnexpectedResponse && error.status === 400) return [];
-    throw error;
-  });
+): Promise<readonly string[]> => client.get('/v1/operator/import', { kind }, { signal });

@@ -44,9 +44,6 @@ export const joinTokenCreate = defineCommand({
         { Role: role, NodePool: pool, TTL: ttl ?? '', Description: description, ...fixed },
       ),
     );
-    if (token.NodeClass !== fixed.NodeClass || token.Datacenter !== fixed.Datacenter) {
-      throw new Error('Error creating join token: the leader is too old to fix a class or a datacenter');
-    }
     const command = `steppe join ${shellWord(token.Address)} ${shellWord(token.Token)}`;
     const output = formatted(flags, { ...token, Command: command });
     if (output === undefined) {

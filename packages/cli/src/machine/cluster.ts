@@ -3,6 +3,7 @@ import type { ApiClient } from '@steppe/api';
 import { whyNoSandbox } from '@steppe/apps/internal';
 import { certificatesIn } from '@steppe/certificates/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
+import { steppeVersionIn } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { isWildcard } from '@steppe/setup/internal';
@@ -53,7 +54,7 @@ export async function readRegion(client: ApiClient): Promise<Region & { readonly
 /** The live servers of the region whose version is not that of this program. */
 export async function listOtherVersions(client: ApiClient): Promise<readonly { name: string; version: string }[]> {
   return (await listLiveServers(client))
-    .map(({ Name, Tags }) => ({ name: Name, version: Tags?.['build']?.split('+steppe.')[1] ?? '' }))
+    .map(({ Name, Tags }) => ({ name: Name, version: steppeVersionIn(Tags?.['build']) ?? '' }))
     .filter(({ version }) => version !== BUILD.steppeVersion);
 }
 

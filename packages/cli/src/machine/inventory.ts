@@ -1,6 +1,6 @@
 import type { AgentMember, ApiClient, MachineRecord, NodeListStub, RaftServer } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, steppeVersionIn } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { unbracketHost } from '@steppe/values/internal';
 import { needQuorum } from '../doctor/checks/quorum.js';
@@ -30,7 +30,7 @@ export interface RegionMachine {
   readonly name: string;
   readonly server: Server | undefined;
   readonly client: Agent | undefined;
-  /** Absent for a machine that was set up by hand, or by an earlier release. */
+  /** Absent for a machine that was set up by hand, or before the region kept such records. */
   readonly record: MachineRecord | undefined;
 }
 
@@ -50,11 +50,10 @@ export const isSameMachine = ({ server, client }: RegionMachine, { serverId, nod
 /** The machines of the region, with servers first. */
 export async function readInventory(source: Parameters<typeof connectionOf>[0]): Promise<readonly RegionMachine[]> {
   const client = createCommandClient(source);
-  const [servers, nodes, records = []] = await Promise.all([
+  const [servers, nodes, records] = await Promise.all([
     readServers(client, connectionOf(source).region),
     readNodes(client),
-    // Servers up to 0.5.0 have no records.
-    unlessMissing(client.get('/v1/steppe/machines')),
+    client.get('/v1/steppe/machines'),
   ]);
   return groupAgents(servers, nodes, records).toSorted(
     (a, b) => Number(a.server === undefined) - Number(b.server === undefined) || a.name.localeCompare(b.name, 'en'),
@@ -110,7 +109,7 @@ const forgotten = (id: string, name: string, state: Agent['state']): Agent => ({
   outerAddress: '',
 });
 
-const versionOf = (build = ''): string => build.split('+steppe.')[1] ?? build;
+const versionOf = (build = ''): string => steppeVersionIn(build) ?? build;
 
 async function readServers(client: ApiClient, given: string): Promise<readonly Server[]> {
   const [{ Members, ServerRegion }, storage] = await Promise.all([

@@ -1,4 +1,3 @@
-import { unlessMissing } from '@steppe/api/internal';
 import { savedConnection } from '@steppe/setup';
 import { rememberMachine } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
@@ -29,8 +28,7 @@ export async function recordMachine(machine: Machine, workstation: Workstation):
       Destination: destination,
       Login: login,
     };
-    // Servers up to 0.5.0 have no records. Their upgrade stores them.
-    await unlessMissing(createCommandClient({ flags: {}, io }).put('/v1/steppe/machines', {}, record));
+    await createCommandClient({ flags: {}, io }).put('/v1/steppe/machines', {}, record);
   } catch (error) {
     warnTo(io)(
       `Other workstations do not know ${destination}, because the region has not stored it: ${errorMessage(error)}. To store it, repeat this command with a management token that reaches the servers.`,

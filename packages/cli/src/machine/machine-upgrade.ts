@@ -1,11 +1,12 @@
 import { BUILD } from '@steppe/agent-core';
-import { compareVersionTexts } from '@steppe/domain/internal';
+import { compareVersionTexts, versionRefusal } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
+import { describeOutdated, readVersions } from '../shared/region-versions.js';
 import { listOtherVersions, sharesCa } from './cluster.js';
 import { describeLoginFailure } from './destinations.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
@@ -82,6 +83,8 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
   for (const machine of await putInOrder(machines, flags, io)) {
     const { destination, facts } = machine;
     const installed = steppeVersionOf(facts.current);
+    const outdated = versionRefusal(destination, installed || undefined);
+    if (outdated !== undefined) throw new Error(`${outdated}.\nNothing was changed.`);
     if (flags.force !== true && compareVersionTexts(installed, BUILD.steppeVersion) > 0) {
       throw new Error(
         `Nothing was changed: ${destination} has version ${installed}, and this program is ${BUILD.steppeVersion}, which may not read its data. Install ${installed} here, or roll back with -force.`,
@@ -107,10 +110,11 @@ const major = (version: string): string | undefined => version.split('.')[0];
 
 /** Servers come before clients, and the leader is the last server, so that there is only one election. */
 async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo): Promise<readonly Machine[]> {
-  const { leader, older } = await askRegion(machines, io).catch((error: unknown) => {
+  const { leader, older, tooOld } = await askRegion(machines, io).catch((error: unknown) => {
     warnTo(io)(`The leader and the versions of other servers are unknown: ${errorMessage(error)}`);
-    return { leader: '', older: [] };
+    return { leader: '', older: [], tooOld: '' };
   });
+  if (tooOld !== '' && flags.force !== true) throw new Error(`${tooOld}Nothing was changed.`);
   const named = new Set(machines.map(({ facts: { server } }) => server && `${server.name}.${server.region}`));
   const omitted = older.filter((name) => !named.has(name));
   if (omitted.length > 0) {
@@ -127,14 +131,15 @@ async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo)
 async function askRegion(
   machines: readonly Machine[],
   io: CliIo,
-): Promise<{ leader: string; older: readonly string[] }> {
+): Promise<{ leader: string; older: readonly string[]; tooOld: string }> {
   const { caCert } = connectionOf({ flags: {}, io });
   if (!machines.some(({ facts }) => sharesCa(facts, caCert))) throw new Error('you are not connected to their cluster');
   const client = createCommandClient({ flags: {}, io });
   const older = (await listOtherVersions(client)).filter(
     ({ version }) => compareVersionTexts(version, BUILD.steppeVersion) < 0,
   );
-  return { leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
+  const tooOld = describeOutdated(await readVersions(client));
+  return { tooOld, leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
 }
 
 function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2m' }: Flags, io: CliIo): Plan {
@@ -174,7 +179,7 @@ async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], flags: Flags, i
       );
     }
   }
-  // Only now can the leader be expected to store them.
+  // During the restarts, the region may have no leader that stores them.
   for (const { machine } of turns) await recordMachine(machine, { flags, io });
   io.writeOut(`These machines run version ${BUILD.steppeVersion}. \`steppe doctor\` names any others that do not.\n`);
 }

@@ -1,5 +1,4 @@
 import { ConnectionFailed, UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry } from '@steppe/runtime/internal';
 import { DrainMonitor } from '../node/drain-monitor.js';
@@ -54,10 +53,9 @@ function serverSteps(server: Server, removal: Removal): readonly Step[] {
     ...leaveSteps('server', isUp(server), removal),
     machine === undefined && {
       text: 'make the other servers refuse its server, in case it returns',
-      run: () => despiteElection(() => unlessMissing(client.put('/v1/steppe/machines', {}, mark))),
+      run: () => despiteElection(() => client.put('/v1/steppe/machines', {}, mark)),
     },
     !isUp(server) && { text: 'remove its member from etcd, if it has one', run: () => removePeer(server.id, client) },
-    // Servers of 0.5.0 would go on counting one that is pruned.
     server.member !== '' && {
       text: 'mark its server as left in gossip',
       run: () => despiteElection(() => client.put('/v1/agent/force-leave', { node: server.member })),

@@ -13,7 +13,7 @@ async function startRegion(states: States, script: Script = {}, saved: object = 
     Name: `${name}.global`,
     Addr: `192.0.2.${index + 1}`,
     Status,
-    Tags: { id: `id-${name}`, region: 'global', etcd_port: '4649', build: '2.0.6+steppe.0.5.0' },
+    Tags: { id: `id-${name}`, region: 'global', etcd_port: '4649', build: '2.0.6+steppe.0.6.0' },
   }));
   const agent = await startScriptedAgent({
     'GET /v1/agent/members': {
@@ -92,17 +92,8 @@ test('a lost server is shut out, and taken out of etcd and gossip, if the user a
   expect(region.readSaved()).toMatchObject({ machines: ['root@192.0.2.2'] });
 });
 
-test('servers of 0.5.0 cannot shut one out, and the removal says so', async () => {
-  const missing = () => ({ status: 404, body: 'Invalid' });
-  const region = await startRegion(ONE_LOST, {
-    'GET /v1/steppe/machines': missing,
-    'PUT /v1/steppe/machines': missing,
-  });
-  expect(await region.run('machine remove a')).toMatchObject({ code: 0, out: expect.stringContaining('keep it off') });
-});
-
 test('a server and a client that were set up by hand on one machine are one row, and a removed server has none', async () => {
-  const node = { Status: 'ready', Version: '2.0.6+steppe.0.5.0' };
+  const node = { Status: 'ready', Version: '2.0.6+steppe.0.6.0' };
   const region = await startRegion(
     { ...ONE_LOST, d: 'left' },
     {
@@ -115,13 +106,13 @@ test('a server and a client that were set up by hand on one machine are one row,
   );
   expect(JSON.parse((await region.run('machine list -json')).out)).toMatchObject([
     { Name: 'a', Roles: ['server'], State: 'down' },
-    { Name: 'b', Roles: ['server', 'client'], State: 'ready,draining', Version: '0.5.0', Address: '192.0.2.2' },
+    { Name: 'b', Roles: ['server', 'client'], State: 'ready,draining', Version: '0.6.0', Address: '192.0.2.2' },
     { Name: 'c' },
     { Name: 'successor', Roles: ['client'], OuterAddress: '198.51.100.1' },
   ]);
 });
 
-test('an upgrade uses the machines of a connection of 0.5.0, but none that the region has lost', async () => {
+test('an upgrade uses the machines of the saved connection, but none that the region has lost', async () => {
   const machines = ['root@192.0.2.1', 'root@192.0.2.50'];
   const region = await startRegion({ a: 'failed' }, {}, { machines });
   expect((await region.run('machine upgrade')).error).toContain('If a is lost, run `steppe machine remove a`');

@@ -35,7 +35,7 @@ export async function findTargets(workstation: Workstation): Promise<Targets> {
   }
   const members = inventory.filter((machine) => !gone.includes(machine));
   const chosen = await mapLimit(members, 8, (machine) => chooseDestination(machine, own, workstation));
-  // Release 0.5.0 has recorded neither destinations nor outer addresses, so only a login tells where these lead.
+  // If the region has no record of a machine, only a login tells whether one of these leads to it.
   const unlisted = own.filter((each) => !inventory.some((machine) => leadsTo(each, machine)));
   const unplaced = chosen.includes(undefined) ? unlisted : [];
   for (const { given } of unlisted.filter((each) => !unplaced.includes(each)))

@@ -97,7 +97,7 @@ export const namespaceApply = defineCommand({
     await withErrorPrefix('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
     if (Limits !== undefined && (await fetchLimits()) === undefined)
       throw new Error(
-        'The namespace was applied, but this region shows no limits for it. They need servers of Steppe 0.5.0 or later, and can take a moment to arrive from the authoritative region.',
+        'The namespace was applied, but this region shows no limits for it. Nomad has none, and in Steppe they can take a moment to arrive from the authoritative region.',
       );
     io.writeOut(`Successfully applied namespace ${goQuote(body.Name)}!\n`);
     return 0;

@@ -38,7 +38,7 @@ test.each([
   ['a canary', { DeploymentStatus: { Healthy: true, Canary: true } }],
   ['one that is not healthy yet', {}],
   ['one that is stopping', { ...HEALTHY, DesiredStatus: 'stop' }],
-])('prefers a healthy allocation to %s, and says if its node is too old', async (_, newer) => {
+])('prefers a healthy allocation to %s, and says if its node cannot forward ports', async (_, newer) => {
   const { run, requests } = await start([HEALTHY, newer]);
   const { error } = await run('port-forward', ['-job=web', '-group=app', ':8080']);
   expect(error).toContain('does not support port forwarding');

@@ -33,6 +33,8 @@ export interface CliIo {
   readonly probeExtensions?: (
     paths: string,
   ) => Promise<{ readonly usable: string; readonly problems: readonly string[] }>;
+  /** Whether the command asks an agent for its version before its first request. */
+  readonly checksVersion?: boolean;
   /** Runs an agent in the foreground; resolves with its exit code. */
   readonly runAgentCommand: (args: readonly string[]) => Promise<number>;
 }

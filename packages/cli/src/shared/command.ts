@@ -62,7 +62,7 @@ export function defineCommand<const Flags extends FlagTable>(command: Command<Fl
 
 interface ConnectionSource {
   readonly flags: FlagValues<typeof CLIENT_FLAGS>;
-  readonly io: Pick<CliIo, 'environment'> & Partial<Pick<CliIo, 'writeError'>>;
+  readonly io: Pick<CliIo, 'environment'> & Partial<Pick<CliIo, 'writeError' | 'checksVersion'>>;
 }
 
 /** Connection options from the flags, then the environment, then the saved connection. */
@@ -135,6 +135,25 @@ export async function findLiveConnection(source: ConnectionSource): Promise<Conn
 }
 
 export function createCommandTransport(source: ConnectionSource): Transport {
+  const transport = connect(source);
+  return source.io.checksVersion === true ? refusingOutdated(transport) : transport;
+}
+
+function refusingOutdated(transport: Transport): Transport {
+  let verdict: Promise<string | undefined> | undefined;
+  const admit = async (request: ApiRequest): Promise<ApiRequest> => {
+    verdict ??= import('./agent-version.js').then((loaded) => loaded.findVersionRefusal(transport, request));
+    const refusal = await verdict;
+    if (refusal !== undefined) throw new Error(refusal);
+    return request;
+  };
+  return {
+    send: async (request) => transport.send(await admit(request)),
+    open: async (request) => transport.open(await admit(request)),
+  };
+}
+
+function connect(source: ConnectionSource): Transport {
   const failover = loadFailover(source);
   if (failover === undefined) return new NodeTransport(connectionOf(source));
   return {

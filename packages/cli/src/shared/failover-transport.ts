@@ -124,7 +124,7 @@ export class FailoverTransport implements Transport {
       this.#warn(`${new URL(preferred).origin} ${reason}; using ${chosen.address}`);
     }
     if (chosen.hasLeader && chosen.servers.length > 0) {
-      // A server of an earlier release does not tell the outer addresses of the others.
+      // A server names outer addresses only if it knows any.
       const { servers, outerServers = this.#known.outerServers } = chosen;
       this.#known = { servers, ...outerServersIn(outerServers, servers) };
       rememberServers(this.#saved, this.#known, environment);

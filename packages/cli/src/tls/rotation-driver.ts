@@ -1,4 +1,5 @@
 import { ConnectionFailed, UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { sendSteppeOnly } from '@steppe/api/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { mapLimit, retry, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -28,7 +29,7 @@ interface RotationDriverOptions {
   readonly clock: Clock;
 }
 
-/** Alternates between moving the servers to the next stage and renewing all clients, which also works for older clients. */
+/** Alternates between moving the servers to the next stage and renewing all clients. */
 export class RotationDriver {
   /** The agents that `force` has skipped, with the reasons. */
   readonly skipped = new Map<string, string>();
@@ -74,19 +75,12 @@ export class RotationDriver {
   }
 
   async #checkServers(): Promise<{ readonly Replaces: string; readonly Servers: readonly string[] }> {
-    const status = await this.#send((signal) => this.#client.get(PATH, {}, { signal })).catch((error: unknown) => {
-      if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
-      throw error;
-    });
+    const status = await this.#send((signal) =>
+      sendSteppeOnly('the rotation of a CA', () => this.#client.get(PATH, {}, { signal })),
+    );
     const { Servers: peers } = await this.#send((signal) =>
       this.#client.get('/v1/operator/raft/configuration', {}, { signal }),
     );
-    if (status === undefined) {
-      const leader = peers.find(({ Leader }) => Leader)?.Node ?? 'unknown';
-      throw new Error(
-        `The leader (${leader}) or the agent that was called is too old to rotate a CA. Upgrade it first.`,
-      );
-    }
     this.hasBegun ||= status.Stage !== 'done';
     // Gossip forgets servers that still vote.
     const missing = peers.filter(({ Node }) => !status.Servers.includes(Node));

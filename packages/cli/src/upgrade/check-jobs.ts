@@ -1,6 +1,7 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { unlessMissing } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
+import { readVersions, type AgentVersion } from '../shared/region-versions.js';
 import { JOB_NOTES } from './notes.js';
 
 const PARALLEL_REQUESTS = 8;
@@ -11,8 +12,7 @@ export interface JobsCheck {
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
-  /** The versions of Steppe that the servers and nodes run, as far as the token may know. */
-  readonly versions: readonly string[];
+  readonly versions: readonly AgentVersion[];
 }
 
 /** Tests the jobs of all namespaces, except stopped ones and the children of others. */
@@ -32,13 +32,3 @@ export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;
-
-async function readVersions(client: ApiClient): Promise<readonly string[]> {
-  const members = (await client.get('/v1/agent/members', {}).catch(() => undefined))?.Members ?? [];
-  const nodes = (await unlessDenied(unlessMissing(client.get('/v1/nodes', {})))) ?? [];
-  const builds = [
-    ...members.filter(({ Status }) => Status === 'alive').map(({ Tags }) => Tags?.['build'] ?? ''),
-    ...nodes.filter(({ Status }) => Status !== 'down').map(({ Version }) => Version),
-  ];
-  return builds.flatMap((build) => /\+steppe\.([\w.-]+)$/.exec(build)?.[1] ?? []);
-}

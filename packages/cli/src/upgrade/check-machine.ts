@@ -25,7 +25,7 @@ export async function checkAgent({ paths, loaded }: Installation, host: SetupHos
     return { subject, config: undefined, runningVersion: undefined, problems: [loaded.missing], warnings: [] };
   const { config } = loaded.value;
   const runningVersion = await withDeadline({ clock: host.clock, timeoutMs: ASK_TIMEOUT_MS }, (signal) =>
-    askLocalVersion(config, signal),
+    askLocalVersion(paths, config, signal),
   );
   const found = { subject, config, runningVersion };
   if ((config.extension ?? []).length === 0) return { ...found, problems: [], warnings: [] };

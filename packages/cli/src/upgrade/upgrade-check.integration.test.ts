@@ -36,6 +36,7 @@ test.each([
   [['-config=a', '-check'], '-config cannot be used with -dir'],
   [['-check', '-force'], '-force cannot be used with -check'],
   [['-check', '-timeout=1s'], '-timeout cannot be used with -check'],
+  [['-from=0.5.0'], 'upgrade it to 0.6.0 first'],
   [['-timeout=0'], '-timeout'],
   [['-force'], 'has no agent from `steppe init`'],
 ])('%j is refused', async (args, reason) => {
@@ -52,6 +53,7 @@ test.each([
   ['0.6.1', '0.6.0'],
 ])('the oldest version that runs counts, of a server with %s and a node with %s', async (ofServer, ofNode) => {
   const agent = (Status: string, version: string) => ({
+    Name: 'n',
     Status,
     Version: `2+steppe.${version}`,
     Tags: { build: `2+steppe.${version}` },
@@ -62,6 +64,14 @@ test.each([
   };
   expect((await check([], { script })).out).toMatch(/^Upgrade from 0\.6\.0 /);
   expect((await check(['-from=0.6.1'], { script })).out).toMatch(/^Upgrade from 0\.6\.1 /);
+});
+
+test('a node that is too old fails the check', async () => {
+  const script = { 'GET /v1/nodes': [{ Name: 'elm', Status: 'initializing', Version: '2+steppe.0.5.0' }] };
+  const error = expect.stringContaining(
+    'The client elm runs Steppe 0.5.0, which is too old: upgrade it to 0.6.0 first',
+  );
+  expect(await check([], { script })).toMatchObject({ code: 1, error });
 });
 
 test('stopped jobs and children are left out, and unreadable ones are counted', async () => {

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { VERSION_HEADER } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
-import { createProcessHost, initCluster, layoutOf, type SetupHost } from '@steppe/setup/internal';
+import { createProcessHost, initCluster, layoutOf, startMachine, type SetupHost } from '@steppe/setup/internal';
 import {
   closedPort,
   createTempDirectory,
@@ -42,6 +42,8 @@ interface Situation {
   /** What the new version does when it checks an extension. */
   trial?: string;
   hasLostState?: boolean;
+  /** The version of the other servers; by default that of this one. */
+  ofPeers?: string;
 }
 
 const read = (file: string) => readFileSync(file, 'utf8');
@@ -50,12 +52,13 @@ deferCleanup(() => killProcessTrees(({ parent, args }) => parent === process.pid
 
 /** A server from `init`. Its process only sleeps, and its API and its peers are scripted. */
 async function createMachine({
-  running = '0.4.0',
-  restarted = '0.5.0',
+  running = '0.6.0',
+  restarted = '0.7.0',
   peers,
   absent = [],
   trial,
   hasLostState,
+  ofPeers,
 }: Situation = {}) {
   const [dir, address, clock] = [createTempDirectory(), ownLoopbackHost(), new ImpatientClock()];
   writeFiles(dir, { agent: `case "$*" in *-check-extensions) ${trial ?? ':'};; *) exec sleep 604;; esac` });
@@ -64,7 +67,7 @@ async function createMachine({
   const environment = { PATH: process.env['PATH'], HOME: dir };
   const io = { environment, writeOut: write, writeError: write, input: () => Readable.from([]) };
   const host: SetupHost = {
-    ...createProcessHost({ ...io, version: '0.5.0', findEtcd: async () => '/bin/true' }),
+    ...createProcessHost({ ...io, version: '0.7.0', findEtcd: async () => '/bin/true' }),
     agent: ['/bin/sh', join(dir, 'agent')],
     clock,
   };
@@ -78,6 +81,7 @@ async function createMachine({
     ? { 'etcd/member.json': JSON.stringify({ cluster: { id: 'c' }, servers }) }
     : { 'state/state.mdb': 'rows' };
   writeFiles(join(layout.dataDir, 'server'), { 'server-id': 'id', ...storage });
+  writeFiles(layout.dataDir, { 'server-urls': [address, ...others].map((each) => `https://${each}:4646`).join(' ') });
   const log = openSync(layout.log, 'a');
   const agent = spawn('sleep', ['604'], { stdio: ['ignore', log, log] });
   closeSync(log);
@@ -98,7 +102,8 @@ async function createMachine({
                 HasLostState: hasLostState,
                 Servers: [{ RPCAddress: 'a:1', GossipAddress: 'a:2' }],
               };
-        response.writeHead(status, { [VERSION_HEADER]: isRestarted() ? restarted : running }).end(JSON.stringify(body));
+        const version = (each === address ? undefined : ofPeers) ?? (isRestarted() ? restarted : running);
+        response.writeHead(status, version === '' ? {} : { [VERSION_HEADER]: version }).end(JSON.stringify(body));
       },
       { tls, host: each, port: 4646 },
     );
@@ -111,11 +116,11 @@ async function createMachine({
       .catch((error: Error) => error.message);
     return { result, output, isRestarted: isRestarted(), waitedMs: clock.skippedMs };
   };
-  return { layout, agent, upgrade };
+  return { layout, agent, upgrade, start: () => startMachine({ dir }, host) };
 }
 
 const upgrade = async (situation: Situation, flags?: object) => (await createMachine(situation)).upgrade(flags);
-const DONE = { result: 0, isRestarted: true, output: expect.stringContaining('is ready, with version 0.5.0') };
+const DONE = { result: 0, isRestarted: true, output: expect.stringContaining('is ready, with version 0.7.0') };
 const refused = (text: string) => ({ result: expect.stringContaining(text), isRestarted: false });
 
 skipUnless(
@@ -133,7 +138,8 @@ skipUnless(
   });
 
   test.each<[string, Situation]>([
-    ['An earlier version may not read its data', { running: '0.5.1' }],
+    ['An earlier version may not read its data', { running: '0.7.1' }],
+    ['runs Steppe 0.5.0, which is too old: upgrade it to 0.6.0 first', { peers: () => [200, 200], ofPeers: '0.5.0' }],
     ['no such module', { trial: BROKEN }],
     ['an extension has ended the process, with exit code 0', { trial: 'exit 0' }],
     ['Add a third server', { peers: () => [200] }],
@@ -157,8 +163,17 @@ skipUnless(
     expect(await upgrade({ peers: (ms) => [200, ms < 180_000 ? 500 : 200] }, flags)).toMatchObject(outcome);
   });
 
+  test.each(['0.6.0-dev', '0.5.0', ''])('leaves a running agent of the version %j alone', async (running) => {
+    const machine = await createMachine({ running });
+    const address = `http://127.0.0.1:${await closedPort()}`;
+    for (const flags of [{}, { force: true }, { check: true, address }])
+      expect(await machine.upgrade(flags)).toMatchObject(refused('upgrade it to 0.6.0 first'));
+    await expect(machine.start()).rejects.toThrow('upgrade it to 0.6.0 first');
+    expect(machine.agent.signalCode).toBeNull();
+  });
+
   test('fails if the restarted agent still has another version', async () => {
-    expect((await upgrade({ restarted: '0.4.0' })).result).toContain('runs version 0.4.0, and this program is 0.5.0');
+    expect((await upgrade({ restarted: '0.6.0' })).result).toContain('runs version 0.6.0, and this program is 0.7.0');
   });
 
   test.each([
@@ -179,7 +194,7 @@ skipUnless(
 
   test('prints the notes and warnings of an agent until it is upgraded', async () => {
     const trial = 'echo "==> EXTENSION: a typo"; echo "==> The agent can be composed."';
-    const machine = await createMachine({ running: '0.3.0', trial });
+    const machine = await createMachine({ trial });
     expect((await machine.upgrade()).output).toMatch(/^Upgrade notes[^]*a typo[^]*is ready/);
     expect((await machine.upgrade()).output).not.toContain('Upgrade notes');
   });
@@ -189,7 +204,7 @@ skipUnless(
     [{ trial: BROKEN }, 1],
   ])('restarts nothing with -check, and %j gives the exit code %i', async (situation, result) => {
     const flags = { check: true, address: `http://127.0.0.1:${await closedPort()}` };
-    const output = expect.stringContaining('Upgrade from 0.4.0 to 0.5.0');
+    const output = expect.stringContaining('Upgrade from 0.6.0 to 0.7.0');
     expect(await upgrade(situation, flags)).toMatchObject({ result, output, isRestarted: false });
   });
 });

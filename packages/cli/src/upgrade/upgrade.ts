@@ -1,7 +1,9 @@
 import { UnexpectedResponse } from '@steppe/api';
+import { versionRefusal } from '@steppe/domain/internal';
+import { withDeadline } from '@steppe/runtime/internal';
 import { startMachine, type SetupHost } from '@steppe/setup/internal';
 import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { findInstallations } from '../doctor/facts/installations.js';
+import { findInstallations, roleOf } from '../doctor/facts/installations.js';
 import type { CliIo } from '../shared/cli-io.js';
 import {
   CLIENT_FLAGS,
@@ -12,11 +14,13 @@ import {
   type Command,
 } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
+import { describeOutdated, readVersions, type AgentVersion } from '../shared/region-versions.js';
 import { checkJobs, type JobsCheck } from './check-jobs.js';
 import { checkAgent, type AgentCheck } from './check-machine.js';
 import { jobItems, machineItems, oldestOf, problemItems } from './report.js';
 
 const NS_PER_MS = 1e6;
+const REGION_TIMEOUT_MS = 5_000;
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -32,7 +36,8 @@ const FLAGS = {
   dir: { kind: 'string', value: 'directory', usage: 'the -dir with which this machine was set up' },
   force: {
     kind: 'bool',
-    usage: 'restart even if the check fails, the region needs this server, or a newer version runs',
+    usage:
+      'restart even if the check fails, the region needs this server or has agents that are too old, or a newer version runs',
   },
   from: { kind: 'string', usage: 'version for which to show the notes; default the one that runs' },
   timeout: {
@@ -53,7 +58,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if an agent older than 0.6.0 runs, or if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);
@@ -62,6 +67,8 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
       const found = findInstallations(flags.config ?? (flags.dir === undefined ? [] : [flags.dir]), io.environment);
       const agents = await Promise.all(found.map((installation) => checkAgent(installation, context.host)));
       if (flags.check === true) return printCheck(agents, context);
+      const tooOld = describeOutdated([...versionsOf(agents), ...(await readOwnRegion(agents, context))]);
+      if (tooOld !== '') throw new Error(`${tooOld}Nothing was changed.`);
       const problems = problemItems(agents);
       if (problems.length > 0 && flags.force !== true)
         throw new Error(
@@ -82,6 +89,8 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
 function checkFlags(flags: Context['flags']): void {
   if (flags.from !== undefined && !/^\d+\.\d+\.\d+(-\w+)?$/.test(flags.from))
     throw new UsageError(`-from must be a version such as 0.6.0, got ${goQuote(flags.from)}`);
+  const tooOld = versionRefusal('With this -from, the region', flags.from);
+  if (tooOld !== undefined) throw new Error(`${tooOld}.`);
   if (flags.config !== undefined && flags.dir !== undefined) throw new UsageError('-config cannot be used with -dir');
   const idle = (flags.check === true ? (['force', 'timeout'] as const) : []).find((flag) => flags[flag] !== undefined);
   if (idle !== undefined) throw new UsageError(`-${idle} cannot be used with -check`);
@@ -91,13 +100,30 @@ function checkFlags(flags: Context['flags']): void {
     );
 }
 
+const versionsOf = (agents: readonly AgentCheck[]): readonly AgentVersion[] =>
+  agents.flatMap(({ config, runningVersion: version }) =>
+    config === undefined || version === undefined ? [] : { role: roleOf(config), name: config.name, version },
+  );
+
+/** Only a token shows the versions of nodes. An upgrade needs none, and may be what repairs the region. */
+async function readOwnRegion(agents: readonly AgentCheck[], context: Context): Promise<readonly AgentVersion[]> {
+  const { flags, io, host } = context;
+  const versions = await withDeadline({ clock: host.clock, timeoutMs: REGION_TIMEOUT_MS }, async (signal) => {
+    const source = { flags, io: { environment: io.environment } };
+    if (flags.force === true || connectionOf(source).token === '') return [];
+    return readVersions(createCommandClient(source), signal);
+  }).catch((): readonly AgentVersion[] => []);
+  // The connection may be that of another cluster.
+  return versions.some(({ name }) => agents.some(({ config }) => config?.name === name)) ? versions : [];
+}
+
 async function printCheck(agents: readonly AgentCheck[], context: Context): Promise<number> {
   const { flags, io, host } = context;
   const jobs = await readJobs(context);
-  const running = oldestOf([
-    ...agents.map(({ runningVersion }) => runningVersion),
-    ...(typeof jobs === 'string' ? [] : jobs.versions),
-  ]);
+  const versions = [...versionsOf(agents), ...(typeof jobs === 'string' ? [] : jobs.versions)];
+  const tooOld = describeOutdated(versions);
+  if (tooOld !== '') throw new Error(`${tooOld}\`steppe upgrade -check\` of that release has the notes for that step.`);
+  const running = oldestOf(versions.map(({ version }) => version));
   const from = flags.from ?? running;
   const problems = problemItems(agents);
   const notes = [...machineItems(agents, flags.from, io), ...(typeof jobs === 'string' ? [] : jobItems(jobs, from))];

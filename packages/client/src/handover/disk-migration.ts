@@ -4,7 +4,7 @@ import { AbortScope, FairSemaphore, peerTimers } from '@steppe/runtime/internal'
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EphemeralDisks } from '../alloc-fs/disk/ephemeral-disks.js';
 import type { TransferSummary } from '../alloc-fs/disk/unpack.js';
-import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
+import type { DiskServers } from '../servers/disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
 import type { Progress } from './predecessor-wait.js';
@@ -70,12 +70,11 @@ export class DiskMigration {
         return summary === undefined ? { kind: 'absent' } : { kind: 'migrated', summary };
       } catch (error) {
         signal.throwIfAborted();
-        const isOld = isUnsupported(error);
-        const reason = isOld ? 'its node or a server runs an older version of Steppe' : errorMessage(error);
+        const reason = errorMessage(error);
         deadline ??= clock.monotonic() + RETRY_WINDOW_MS;
         const isExhausted = attempts >= MIN_ATTEMPTS && clock.monotonic() >= deadline;
         if (isSuspended()) deadline = undefined;
-        else if (isOld || isExhausted || FINAL_CODES.some((code) => isSteppeError(error, code))) {
+        else if (isExhausted || FINAL_CODES.some((code) => isSteppeError(error, code))) {
           return { kind: 'failed', reason, hasBegun };
         }
         logger.warn('failed to migrate ephemeral disk', { alloc_id: allocation.id, attempts, error: reason });

@@ -2,7 +2,7 @@ import { hasStickyDisk, type DiskDemand } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { CoalescingRunner, peerTimers, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
+import type { DiskServers } from '../servers/disk-link.js';
 import type { LocalAllocation } from './local-allocation.js';
 
 export interface DiskRetentionDeps {
@@ -112,7 +112,6 @@ export class DiskRetention {
         (signal) => servers.demands(ids, signal),
       );
     } catch (error) {
-      if (isUnsupported(error)) return {};
       logger.debug('failed to query which ephemeral disks are still needed', { error: errorMessage(error) });
       return undefined;
     }

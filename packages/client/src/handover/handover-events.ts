@@ -31,7 +31,6 @@ function describe({ files, bytes, omitted, demoted }: TransferSummary): string {
 /** Task events of a handover. Nomad has none: it only logs. */
 export const HANDOVER_EVENTS = {
   waiting: (from: Predecessor) => event(WAITING, `Waiting for ${named(from)} to stop`, from.id),
-  notWaiting: (reason: string) => event(WAITING, `Cannot wait for previous allocations on other nodes: ${reason}`),
   tookOver: (from: Predecessor) => event(DISK, `Took over the data of ${named(from)}`, from.id),
   tookBack: () => event(DISK, 'Took the data back from a replacement that the restored state does not have'),
   migrating: (from: Predecessor) => event(DISK, `Migrating the data of ${named(from)}`, from.id),

@@ -89,10 +89,6 @@ describe('a replacement', () => {
     ['it has been garbage-collected', () => cluster.directories('a').remove(first.id)],
     ['not yours', () => (cluster.faults = { read: failing(failure('HANDOVER_REFUSED', 'not yours')) })],
     ['connection lost', () => (cluster.faults = { read: failing(new Error('connection lost')) })],
-    [
-      'its node or a server runs an older version of Steppe',
-      () => (cluster.faults = { read: failing(failure('RPC_METHOD_UNKNOWN')) }),
-    ],
   ])('starts without the data, and says why: %s', async (reason, arrange) => {
     first.end();
     await arrange();
@@ -107,13 +103,6 @@ describe('a replacement', () => {
     const second = cluster.place('b', { sticky: true });
     await cluster.setUp(second);
     expect(messages(second)).toEqual([expect.stringContaining('ephemeral_disk is sticky, but migrate is not set')]);
-  });
-
-  test('does not wait for servers of an older version', async () => {
-    cluster.faults = { predecessors: () => Promise.reject(failure('RPC_METHOD_UNKNOWN')) };
-    const second = cluster.place('b');
-    await cluster.setUp(second);
-    expect(messages(second).at(-1)).toBe('Starting without previous data: the servers run an older version of Steppe');
   });
 
   test.each([
@@ -259,16 +248,16 @@ describe('the node of a predecessor', () => {
   });
 });
 
-test('calls go to a server that has been upgraded', async () => {
+test('calls go to a server that can be reached', async () => {
   const link: DiskLink = {
     predecessors: () => Promise.resolve([]),
     demands: () => Promise.resolve({}),
     async *read(server) {
-      if (server === 'old') throw failure('RPC_METHOD_UNKNOWN');
+      if (server === 'down') throw new SteppeError({ code: 'RPC_UNREACHABLE', wasSent: false }, 'refused');
       yield Buffer.from(server);
     },
   };
-  const servers = diskServers(link, { id: 'a', secret: new Secret('s') }, () => ['old', 'new']);
+  const servers = diskServers(link, { id: 'a', secret: new Secret('s') }, () => ['down', 'up']);
   const chunks = servers.read({ allocId: '', predecessorId: '', minIndex: 0 }, new AbortController().signal);
-  expect(String(await buffer(chunks))).toBe('new');
+  expect(String(await buffer(chunks))).toBe('up');
 });

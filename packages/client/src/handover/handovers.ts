@@ -11,7 +11,7 @@ import { DiskMigration, type MigrationResult } from './disk-migration.js';
 import { DiskRetention } from './disk-retention.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
-import { PredecessorWait, type Predecessors, type Progress } from './predecessor-wait.js';
+import { PredecessorWait, type Progress } from './predecessor-wait.js';
 
 export interface HandoversDeps {
   readonly local: (id: string) => LocalAllocation | undefined;
@@ -196,7 +196,7 @@ export class Handovers {
   /** Takes the disk of the newest predecessor that has one. Older ones have at most an outdated copy. */
   async #takeDisk(
     successor: LocalAllocation,
-    { chain, gap }: Predecessors,
+    chain: readonly Predecessor[],
     disks: EphemeralDisks,
     progress: Progress,
   ): Promise<UntimedEvent> {
@@ -215,7 +215,7 @@ export class Handovers {
       }
       if (isSource) return HANDOVER_EVENTS.unavailable(from, COLLECTED);
     }
-    return HANDOVER_EVENTS.unavailable(undefined, gap ?? 'no previous allocation that the servers know has started');
+    return HANDOVER_EVENTS.unavailable(undefined, 'no previous allocation that the servers know has started');
   }
 
   async #fetch(successor: LocalAllocation, from: Predecessor, progress: Progress): Promise<MigrationResult> {

@@ -4,7 +4,7 @@ import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/ru
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { UntimedEvent } from '../task-events.js';
-import { isUnsupported, type DiskServers } from '../servers/disk-link.js';
+import type { DiskServers } from '../servers/disk-link.js';
 import { HANDOVER_EVENTS } from './handover-events.js';
 import type { LocalAllocation } from './local-allocation.js';
 
@@ -23,19 +23,11 @@ export interface Progress {
   readonly signal: AbortSignal;
 }
 
-export interface Predecessors {
-  /** Newest first. */
-  readonly chain: readonly Predecessor[];
-  /** Why the chain may lack predecessors; `undefined` if it is complete. */
-  readonly gap?: string;
-}
-
 const LONG_POLL_MS = 30_000;
 /** Further allocations poll at intervals, so that the session has streams left for heartbeats. */
 const MAX_LONG_POLLS = 32;
 const POLL_INTERVAL_MS = 1_000;
 const RETRY = { baseMs: 500, maxMs: 10_000 } as const;
-const OLD_SERVERS = 'the servers run an older version of Steppe';
 
 /** Waits until no predecessor of an allocation runs. Those on nodes that are down or disconnected do not count. */
 export class PredecessorWait {
@@ -46,27 +38,24 @@ export class PredecessorWait {
     this.#deps = deps;
   }
 
-  /** Rejects only when the signal aborts. */
-  async until(successor: LocalAllocation, { note, signal }: Progress): Promise<Predecessors> {
+  /** Rejects only when the signal aborts. @returns the predecessors, newest first */
+  async until(successor: LocalAllocation, { note, signal }: Progress): Promise<readonly Predecessor[]> {
     const announced = new Set<string>();
     const announce = (predecessor: Predecessor): void => {
       if (!announced.has(predecessor.id)) note(HANDOVER_EVENTS.waiting(predecessor));
       announced.add(predecessor.id);
     };
     const { chain: near, isComplete } = this.#onThisNode(successor.assigned.allocation);
-    let found: Predecessors = { chain: near };
-    if (!isComplete && this.#deps.servers !== undefined) {
-      const chain = await this.#askServers(this.#deps.servers, successor, announce, signal);
-      if (chain === undefined) note(HANDOVER_EVENTS.notWaiting(OLD_SERVERS));
-      found = chain === undefined ? { chain: near, gap: OLD_SERVERS } : { chain };
-    }
+    const { servers } = this.#deps;
+    const chain =
+      isComplete || servers === undefined ? near : await this.#askServers(servers, successor, announce, signal);
     // The servers consider a lost allocation terminal, but it may still run on this node.
-    for (const predecessor of found.chain) {
+    for (const predecessor of chain) {
       const local = this.#deps.local(predecessor.id);
       if (local?.isTerminal === false) announce(predecessor);
       await abortable(local?.ended, signal);
     }
-    return found;
+    return chain;
   }
 
   /** Follows the chain while it stays on this node. An allocation that was set up has waited for all before it. */
@@ -84,13 +73,13 @@ export class PredecessorWait {
     return { chain, isComplete: true };
   }
 
-  /** @returns the chain once none of its allocations runs; `undefined` if the servers cannot tell */
+  /** @returns the chain once none of its allocations runs */
   async #askServers(
     servers: DiskServers,
     successor: LocalAllocation,
     announce: (predecessor: Predecessor) => void,
     signal: AbortSignal,
-  ): Promise<readonly Predecessor[] | undefined> {
+  ): Promise<readonly Predecessor[]> {
     const { clock, random, logger } = this.#deps;
     const backoff = new Backoff(RETRY, random);
     let isLong = false;
@@ -110,7 +99,6 @@ export class PredecessorWait {
         pauseMs = isLong ? 0 : POLL_INTERVAL_MS;
       } catch (error) {
         signal.throwIfAborted();
-        if (isUnsupported(error)) return undefined;
         logger.warn('failed to look up previous allocations', { alloc_id: allocId, error: errorMessage(error) });
         isLong = false;
         pauseMs = backoff.next();

@@ -2,7 +2,6 @@ import { describe, expect, test } from '@jest/globals';
 import { TASK_GROUP_WIRE, type TaskGroup } from '@steppe/domain';
 import type { SlotReply } from '@steppe/domain/internal';
 import { SimClock } from '@steppe/testing';
-import { SteppeError } from '@steppe/values';
 import { once } from 'node:events';
 import type { AllocRecord } from '../alloc/alloc-record.js';
 import type {
@@ -203,12 +202,6 @@ describe('waiting for a slot', () => {
     }
     expect(web.history).toEqual([]);
     expect(web.texts()).toContain('Waiting to restart: the servers do not answer. Restarting within 30s');
-  });
-
-  test('is skipped with servers of an earlier release', async () => {
-    const web = await started({}, new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown method'));
-    await web.change();
-    expect(web.history).toEqual([stop(0), 'start main@0']);
   });
 
   test('continues after a restart of the agent', async () => {

@@ -171,7 +171,6 @@ export class RollingRestart implements AttachedHook {
       const answer = await this.#slot.acquire(signal);
       signal.throwIfAborted();
       if (answer.status === 'granted') return this.#pending.setSlot(this.#now() + answer.remainingMs, answer);
-      if (answer.status === 'unsupported') return this.#restartOutOfTurn(undefined);
       if (answer.status === 'unreachable') {
         return this.#restartOutOfTurn(RESTART_EVENTS.outOfTurn('the servers do not answer'));
       }
@@ -204,9 +203,9 @@ export class RollingRestart implements AttachedHook {
   }
 
   /** Restarts the tasks as Nomad does. Resolves when all of them are stopping. */
-  async #restartOutOfTurn(event: UntimedEvent | undefined): Promise<void> {
+  async #restartOutOfTurn(event: UntimedEvent): Promise<void> {
     let left = this.#pending.all;
-    if (event !== undefined) for (const task of this.#tasksOf(left)) task.note(event);
+    for (const task of this.#tasksOf(left)) task.note(event);
     while (left.length > 0) {
       this.#restart(left, { withdraws: false });
       await sleep(this.#deps.clock, EVALUATE_MS, { signal: this.#end.signal });

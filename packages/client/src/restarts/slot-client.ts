@@ -2,7 +2,6 @@ import type { SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { isUnsupported } from '../servers/disk-link.js';
 import type { SlotServers } from '../servers/slot-link.js';
 
 export interface SlotClientDeps {
@@ -19,9 +18,7 @@ export type SlotAnswer =
   /** The call has failed, and is worth repeating. */
   | { readonly status: 'unanswered'; readonly retryMs: number }
   /** The calls have failed for too long. */
-  | { readonly status: 'unreachable' }
-  /** The servers are of an earlier release. */
-  | { readonly status: 'unsupported' };
+  | { readonly status: 'unreachable' };
 
 const RETRY_MS = 2_000;
 
@@ -47,7 +44,6 @@ export class SlotClient {
       this.reset();
       return reply;
     } catch (error) {
-      if (isUnsupported(error)) return { status: 'unsupported' };
       this.#log('acquire', error);
       const leftMs = call.isExpired ? 0 : giveUpMs - clock.monotonic();
       return leftMs > 0 ? { status: 'unanswered', retryMs: Math.min(RETRY_MS, leftMs) } : { status: 'unreachable' };

@@ -21,8 +21,8 @@ export interface AllocLink {
   readonly disks?: DiskLink;
   /** Without it, restarts for changed templates and tokens do not wait for other allocations. */
   readonly restartSlots?: SlotLink;
-  /** A blocking query for the addresses of the region's machines. Without it, private ports stay open. @internal */
-  readonly addresses?: (
+  /** A blocking query for the addresses of the region's machines. */
+  readonly addresses: (
     server: string,
     node: NodeCredentials,
     version: string,

@@ -1,6 +1,5 @@
 import type { NodeCredentials } from '@steppe/domain';
 import type { DiskDemand, DiskQuery, Predecessor, PredecessorsQuery } from '@steppe/domain/internal';
-import { isSteppeError } from '@steppe/values';
 import { clientError } from '../errors.js';
 import { isUnsent } from './server-failure.js';
 import type { ServerCallOptions } from './server-link.js';
@@ -29,13 +28,7 @@ export interface DiskServers {
   demands(ids: readonly string[], signal: AbortSignal): Promise<Demands>;
 }
 
-/** Whether an agent that a call needs runs a release without handovers between nodes. */
-export const isUnsupported = (error: unknown): boolean => isSteppeError(error, 'RPC_METHOD_UNKNOWN');
-
-/**
- * Tries the servers in turn, because only some may have been upgraded. Their order stays the same, since most failures
- * are those of another node.
- */
+/** Tries the servers in turn. Their order stays the same, since most failures are those of another node. */
 export function diskServers(link: DiskLink, node: NodeCredentials, servers: () => readonly string[]): DiskServers {
   async function onAny<Reply>(call: (server: string) => Promise<Reply>): Promise<Reply> {
     let failure: unknown = clientError({ code: 'CLIENT_SERVERS_UNKNOWN' }, 'no servers');
@@ -43,9 +36,8 @@ export function diskServers(link: DiskLink, node: NodeCredentials, servers: () =
       try {
         return await call(server);
       } catch (error) {
-        if (!isUnsent(error) && !isUnsupported(error)) throw error;
-        // A server that is down may never return, so the response of an outdated one counts.
-        if (!isUnsupported(failure)) failure = error;
+        if (!isUnsent(error)) throw error;
+        failure = error;
       }
     }
     throw failure;

@@ -5,7 +5,7 @@ import type { ServerCallOptions } from './server-link.js';
 
 /** Port: the RPCs with which the allocations of a group take turns to restart. All are idempotent. */
 export interface SlotLink {
-  /** Grants a slot, or queues the allocation. Rejects with RPC_METHOD_UNKNOWN on servers of earlier releases. */
+  /** Grants a slot, or queues the allocation. */
   acquire(server: string, node: NodeCredentials, allocId: string, options: ServerCallOptions): Promise<SlotReply>;
   /** Renews the lease of the allocation's slot. */
   renew(server: string, node: NodeCredentials, allocId: string, options: ServerCallOptions): Promise<void>;

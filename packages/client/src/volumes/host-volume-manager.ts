@@ -3,7 +3,7 @@ import { distinctCapabilities, parseAppVolume } from '@steppe/domain/internal';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import { stat } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
@@ -109,13 +109,10 @@ export class HostVolumeManager {
       } catch (error) {
         if (signal.aborted) return;
         pauseMs = this.#backoff.next();
-        // Servers of earlier versions have no volumes.
-        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) {
-          logger[levelOfFailure(error)]('failed to update volumes', {
-            error: errorMessage(error),
-            retry_ms: Math.round(pauseMs),
-          });
-        }
+        logger[levelOfFailure(error)]('failed to update volumes', {
+          error: errorMessage(error),
+          retry_ms: Math.round(pauseMs),
+        });
       }
       await sleep(clock, pauseMs, { signal }).catch(() => undefined);
     }

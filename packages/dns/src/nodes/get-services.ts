@@ -19,7 +19,7 @@ const schema = nodeRequest({
 export type ServicesRequest = Infer<typeof schema>;
 export type ServicesReply = Versioned<readonly Service[]> | { readonly refused: 'node' | 'namespace' | 'epoch' };
 
-/** A blocking query with which a node reads services for DNS. Any server answers it. Earlier releases lack it. */
+/** A blocking query with which a node reads services for DNS. Any server answers it. */
 export const NodeGetServices = newerMethod(
   defineRpcMethod<ServicesRequest, ServicesReply>('Node.GetServices', {
     callers: ['server', 'client'],

@@ -1,7 +1,7 @@
 import type { ClientRuntime } from '@steppe/client';
 import { isEvictionRefusal, isIngress } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import {
   AccessDenied,
   NOT_ADMITTED,
@@ -66,12 +66,10 @@ export class NodeSource implements ServiceSource {
     const reply = await rpc
       .call(server, NodeGetServices, request, { signal, timeoutMs: 2 * WAIT_MS })
       .catch((error: unknown) => {
-        if (isSteppeError(error, 'RPC_METHOD_UNKNOWN')) return undefined;
         if (isEvictionRefusal(errorMessage(error))) throw new AccessDenied(NOT_ADMITTED);
         if (!signal.aborted) this.#failed = server;
         throw error;
       });
-    if (reply === undefined) return undefined;
     this.#wasAdmitted ||= 'value' in reply;
     if ('value' in reply) return reply;
     if (reply.refused === 'namespace') return undefined;

@@ -154,6 +154,7 @@ export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
+export { steppeVersionIn, UNNAMED_VERSION, versionRefusal } from '../member/oldest-peer.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';

@@ -28,7 +28,6 @@ export interface NodeAccess {
 
 /** Calls the servers in place of a node's agent. The calls reject unless a server answers. */
 export interface RestartLink {
-  /** @returns `undefined` from servers of an earlier release */
-  announce(node: NodeAccess): Promise<RestartGrant | undefined>;
+  announce(node: NodeAccess): Promise<RestartGrant>;
   findLosses(node: NodeAccess, sinceIndex: number): Promise<readonly RestartLoss[]>;
 }

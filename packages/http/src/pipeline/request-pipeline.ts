@@ -15,15 +15,7 @@ import { namespaceOf, type AclRule, type RequestTarget } from '../access/acl-rul
 import { THIS_AGENT, type AgentName, type AnsweredBy, type AnsweredByRole } from '../routing/answered-by.js';
 import type { ErrorRow, ErrorTable, StatusError } from '../errors/error-table.js';
 import { apiError, ERROR_HEADER } from '../errors/api-error.js';
-import {
-  callTo,
-  checkName,
-  guardedRoute,
-  namesAgent,
-  PASS_ON_PREFIX,
-  refuseTargets,
-  renamedCall,
-} from '../routing/named-target.js';
+import { callTo, checkName, guardedRoute, namesAgent, refuseTargets, renamedCall } from '../routing/named-target.js';
 import { isBlockingQuery, isRead } from './blocking-query.js';
 import { plainText, type Reply } from '../reply/reply.js';
 import type { ApiCall, ReceivedCall } from '../request/api-call.js';
@@ -74,8 +66,6 @@ interface Exchange {
   readonly access: RouteAccess;
   readonly caller: ResolvedCaller | undefined;
   readonly accounts: Accounts;
-  /** Whether the next server is not the named agent, and must know that the route can be forwarded. */
-  readonly needsPassOn?: boolean;
 }
 
 /** Where a request is attributed to its caller. */
@@ -257,10 +247,9 @@ export class RequestPipeline {
       const query = { nodeId: '', serverId: '', region: given.region, unnamed: rule.unnamed };
       return whenReady(this.#resolveNamed(query, rule), (to) => this.#dispatch(exchange, to));
     }
-    const needsPassOn = rule.olderServersForward !== true && (isElsewhere || given.nodeId !== '' || !roles.server);
     return whenReady(isElsewhere ? given : this.#fullName(given, request), (name) => {
       const isSame = name.nodeId === given.nodeId && name.serverId === given.serverId;
-      const next = { ...exchange, call: isSame ? call : renamedCall(call, name), needsPassOn };
+      const next = { ...exchange, call: isSame ? call : renamedCall(call, name) };
       const query = { ...name, region: given.region, unnamed: isElsewhere ? 'server' : rule.unnamed } as const;
       return whenReady(this.#resolveNamed(query, rule), (to) => this.#dispatch(next, to));
     });
@@ -310,8 +299,7 @@ export class RequestPipeline {
     const blocks = isBlockingQuery(route, call, request.query);
     if (to.kind === 'here')
       return blocks ? this.#runBlocking(exchange, to.agentId) : this.#runHandler(exchange, to.agentId);
-    const passesOn = exchange.needsPassOn === true && to.kind !== 'node';
-    const forwarded = this.#deps.relay.forward(passesOn ? callTo(call, PASS_ON_PREFIX + call.url) : call, to);
+    const forwarded = this.#deps.relay.forward(call, to);
     // A server may know of a revoked token before the target region does. Client agents only have caches.
     const reply = blocks && this.#options.roles.server ? this.#reauthorize(exchange, forwarded) : forwarded;
     if (to.kind !== 'server' || to.instead === undefined) return reply;

@@ -47,8 +47,6 @@ export type AnsweredBy<Parameters = never> =
       readonly unknownServer?: 'TARGET_REFUSED';
       /** Whether an empty `node_id` or `server_id` counts as absent, as Nomad's clients need. By default it is refused. */
       readonly acceptsEmptyName?: boolean;
-      /** Whether servers of every release forward the route. Otherwise, older servers on the way refuse the request. */
-      readonly olderServersForward?: boolean;
       /** Whether client agents must not forward the route, because request or reply contain secrets of servers. */
       readonly serversOnly?: boolean;
     };

@@ -87,10 +87,7 @@ export function renamedCall(call: ApiCall, { nodeId, serverId }: AgentName): Api
   return callTo(call, `${call.url.slice(0, mark)}?${query.toString()}`);
 }
 
-/**
- * Precedes the path of a request that the next server must pass on. Earlier releases have no such route, and so refuse
- * a request that they would execute themselves.
- */
+/** Agents of 0.6.0 put it before the path of a request that the next server must pass on. */
 export const PASS_ON_PREFIX = '/v1/agent/pass-on';
 
 /** A copy of a call with another path and query. */

@@ -1,5 +1,4 @@
 import { expect, test } from '@jest/globals';
-import { SteppeError } from '@steppe/values';
 import { CaRotation, type RotatingServer } from './ca-rotation.js';
 import type { CaReport, Rotation } from './server-ca.js';
 import type { Stage } from './stages.js';
@@ -71,7 +70,6 @@ test('of two rotations that different leaders have begun, one remains', async ()
 
 test.each<[string, Server['report']]>([
   ['server b: hand-made', async () => ({ problem: 'hand-made' })],
-  ['server b: its version is too old', () => Promise.reject(new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, ''))],
   ['b and a have different keys', async () => ({ pin: 'other' })],
 ])('does not begin: %s', async (text, report) => {
   const { a, b } = setUp();

@@ -1,6 +1,6 @@
 import { parseServerMember, type Membership } from '@steppe/gossip';
 import { FairSemaphore } from '@steppe/runtime/internal';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 import type { RotationStep } from './contract.js';
 import { caError } from './errors.js';
 import type { CaReport, CaStatus, Rotation, ServerCa } from './server-ca.js';
@@ -138,14 +138,7 @@ const failAt =
     throw caError('CA_ROTATION_FAILED', name, errorMessage(error));
   };
 
-const askReport = (server: RotatingServer): Promise<CaReport> =>
-  server
-    .report()
-    .catch((error: unknown) =>
-      isSteppeError(error, 'RPC_METHOD_UNKNOWN')
-        ? { problem: 'its version is too old; upgrade it, or stop it and pass -force' }
-        : failAt(server)(error),
-    );
+const askReport = (server: RotatingServer): Promise<CaReport> => server.report().catch(failAt(server));
 
 async function applyOn(servers: readonly RotatingServer[], rotation: Rotation): Promise<void> {
   for (const server of servers) await server.apply(rotation).catch(failAt(server));

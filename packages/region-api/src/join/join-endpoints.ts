@@ -1,7 +1,7 @@
 import { AGENT_ERRORS, type JoinEndpoint } from '@steppe/agent-core/internal';
 import type { ServerMember } from '@steppe/gossip';
 import { errorFactory } from '@steppe/http';
-import { errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage } from '@steppe/values';
 
 interface JoinEndpointsDeps {
   /** Whether the state is stored on this server only, so that no other server can join. */
@@ -31,7 +31,7 @@ export class JoinEndpoints {
     const problems = [`the leader: ${own.problem}`];
     for (const { member, peerAddress } of this.#deps.peers()) {
       const answer = await this.#deps.ask(peerAddress).catch((error: unknown) => ({
-        problem: isSteppeError(error, 'RPC_METHOD_UNKNOWN') ? 'its version is too old' : errorMessage(error),
+        problem: errorMessage(error),
       }));
       if ('pin' in answer) return answer;
       problems.push(`${member.name}: ${answer.problem}`);

@@ -16,7 +16,6 @@ import { CONFIGURATION_BODY, WORKERS_BODY } from './requests.js';
 import { CHANGED, CONFIGURATION, WORKER_CONFIGURATION, WORKERS } from './schemas.js';
 
 const SERVER_ROLE: RoleRule = { needs: 'server', otherwise: 'SERVER_ONLY', beforeMethod: true };
-const NAMED_SERVER = { ...NAMED_AGENT, answeredBy: { ...NAMED_AGENT.answeredBy, olderServersForward: true } };
 
 /** The scheduler workers of a server, the region's scheduler configuration, and `/v1/system`. */
 export const SCHEDULERS_API = defineResource({
@@ -28,7 +27,7 @@ export const SCHEDULERS_API = defineResource({
       methods: ['GET'],
       summary: 'List the scheduler workers of a server.',
       describes: { query: NAMED_AGENT_QUERY, reply: WORKERS },
-      ...NAMED_SERVER,
+      ...NAMED_AGENT,
       role: SERVER_ROLE,
       acl: AGENT_READ,
     }),
@@ -37,7 +36,7 @@ export const SCHEDULERS_API = defineResource({
       methods: ['GET'],
       summary: 'Read the number of scheduler workers of a server, and their job types.',
       describes: { query: NAMED_AGENT_QUERY, reply: WORKER_CONFIGURATION },
-      ...NAMED_SERVER,
+      ...NAMED_AGENT,
       role: SERVER_ROLE,
       acl: AGENT_READ,
     }),
@@ -47,7 +46,7 @@ export const SCHEDULERS_API = defineResource({
       summary: 'Change the scheduler workers of a server until it restarts.',
       body: WORKERS_BODY,
       describes: { query: NAMED_AGENT_QUERY, reply: WORKER_CONFIGURATION },
-      ...NAMED_SERVER,
+      ...NAMED_AGENT,
       role: SERVER_ROLE,
       acl: AGENT_WRITE,
     }),

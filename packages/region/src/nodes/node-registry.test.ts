@@ -81,6 +81,24 @@ async function setUp({ leads = true, createsNodePools = true, maxHeartbeatsPerSe
 const secret = new Secret('node-secret');
 
 describe('NodeRegistry', () => {
+  test('an agent that is too old adds no node, and keeps its own up without new allocations until its upgrade', async () => {
+    const { registry, node, clock } = await setUp();
+    const running = (version: string) => registration({ attributes: { 'nomad.version': `2.0.6+steppe.${version}` } });
+    await expect(registry.register(running('0.5.0'), secret)).rejects.toThrow('upgrade it to 0.6.0 first');
+    expect(node(ID)).toBeUndefined();
+    await registry.register(running('0.6.0'), secret);
+    await registry.register(running('0.5.0'), secret);
+    for (let beat = 0; beat < 10; beat += 1)
+      await clock.advance((await registry.updateStatus(ID, secret, 'ready')).heartbeatTtlMs);
+    expect(node(ID)).toMatchObject({
+      status: 'initializing',
+      statusDescription: expect.stringContaining('0.6.0 first'),
+    });
+    await registry.register(running('0.6.0'), secret);
+    await registry.updateStatus(ID, secret, 'ready');
+    expect(node(ID)).toMatchObject({ status: 'ready', statusDescription: '' });
+  });
+
   test('a new node is initializing until its first heartbeat', async () => {
     const { registry, node } = await setUp();
     const reply = await registry.register(registration(), secret);

@@ -52,6 +52,7 @@ import { affectsFeasibility, computedClass } from './node-feasibility.js';
 import { NodeHolders, storeMachine, withoutCopyNotice } from './node-holders.js';
 import { bindSecret, hasNodeSecret, ownNode, requireNodeSecret } from './node-secrets.js';
 import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
+import { whyOutdated } from './outdated-nodes.js';
 import {
   hasRestartNotice,
   PlannedRestarts,
@@ -154,6 +155,9 @@ export class NodeRegistry implements Startable {
     this.#requireLeader();
     validate(registration, secret);
     const { state, clock } = this.#deps;
+    const outdated = whyOutdated(registration);
+    if (outdated !== undefined && state.snapshot().get(NODES, registration.id) === undefined)
+      throw invalid('NODE_REGISTRATION_INVALID', outdated);
     if (hasNodeSecret(state.snapshot(), registration.id, secret)) {
       this.#holders.refuseCopy(state.snapshot(), registration, claim);
       this.#keepAliveDuringWrite(registration.id);
@@ -214,16 +218,19 @@ export class NodeRegistry implements Startable {
     requireNodeSecret(state.snapshot(), nodeId, secret);
     this.#holders.renew(state.snapshot(), node, machine);
     this.#restarts.hear(nodeId);
-    const description = this.#restarts.describe(nodeId, this.#holders.describe(nodeId, told));
+    const outdated = whyOutdated(node);
+    const granted = outdated !== undefined && status === 'ready' ? 'initializing' : status;
+    const description = this.#restarts.describe(nodeId, this.#holders.describe(nodeId, outdated ?? told));
     // Most heartbeats change nothing and need no write.
-    const isSame = nextStatus(state.snapshot(), node, status) === node.status && description === node.statusDescription;
+    const isSame =
+      nextStatus(state.snapshot(), node, granted) === node.status && description === node.statusDescription;
     if (isSame && this.#isRecorded(state.snapshot(), nodeId, machine)) return this.#resetHeartbeat(nodeId, 0);
     this.#keepAliveDuringWrite(nodeId);
     const { index } = await this.#writeStatus(nodeId, (tx) => {
       if (machine !== undefined) storeMachine(tx, nodeId, machine);
       const before = tx.get(NODES, nodeId);
       if (before === undefined) return [];
-      const next = nextStatus(tx, before, status);
+      const next = nextStatus(tx, before, granted);
       const isBack = before.status === 'down' && next === 'ready';
       const newDescription = description === before.statusDescription ? '' : description;
       const message = isBack ? 'Node reregistered by heartbeat' : newDescription;

@@ -178,7 +178,7 @@ function dialAdvice(address: string, error: unknown, tls: RpcTls | undefined, no
 /** Names the file that the peer has objected to. */
 function ownCertificate({ message }: PeerRefusedUs, tls: RpcTls | undefined, nowMs: number): string {
   if (tls?.certFile === undefined || !/^TLS failed|^the certificate/.test(message)) return '';
-  // Servers of earlier releases send only a code.
+  // An alert of TLS has only a code.
   const date = message.includes('expired on') ? undefined : expiredOn(tls.cert, nowMs);
   return `; tls.cert_file is ${tls.certFile}${date === undefined ? '' : `, which expired on ${date}`}`;
 }

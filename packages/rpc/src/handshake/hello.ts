@@ -25,9 +25,9 @@ const HELLO = fields({
   }),
   direction: v.picklist(['forward', 'reverse']),
   authentication: v.picklist(['certificate', 'cluster-key', 'none']),
-  /** Whether the dialler authenticates with a client key instead of a cluster key. Earlier releases do not send it. */
+  /** Whether the dialler authenticates with a client key instead of a cluster key. */
   hasClientKey: v.fallback(v.boolean(), false),
-  /** Whether this side can keep a reverse link on standby. Earlier releases do not send it. */
+  /** Whether this side can keep a reverse link on standby. */
   canStandBy: v.fallback(v.optional(v.boolean()), false),
   /** Random bytes in base64, new for each handshake. */
   nonce: v.pipe(

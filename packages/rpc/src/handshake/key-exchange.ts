@@ -50,7 +50,6 @@ export async function answerListener(
 
 /** The secret of the client key whose cluster key has signed the transcript. */
 function signedClientSecret(clientKeys: readonly Secret[], transcript: Buffer, sent: unknown): Secret {
-  if (sent === undefined) throw new Refusal('key', 'it does not support client keys; upgrade the servers first');
   const signatures = decodeProofs(sent).slice(0, MAX_KEYS);
   const signed = clientKeys
     .slice(0, MAX_KEYS)

@@ -20,7 +20,7 @@ interface AddressEndpointsDeps {
   readonly clock: Clock;
 }
 
-/** Answers when the nodes of that server admit the machines in the state of this index. Earlier releases lack it. */
+/** Answers when the nodes of that server admit the machines in the state of this index. */
 const StatusAwaitAddresses = newerMethod(
   defineRpcMethod<{ readonly index: number }, null>('Status.AwaitAddresses', { callers: ['server'] }),
 );

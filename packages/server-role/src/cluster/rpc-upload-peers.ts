@@ -2,7 +2,6 @@ import type { AgentIdentity } from '@steppe/agent-core';
 import type { UploadContent, UploadPeer, UploadPeers } from '@steppe/region/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Leadership, ServerState } from '@steppe/state';
-import { isSteppeError } from '@steppe/values';
 import { UploadCopy, UploadReplicate } from '../rpc/upload-endpoints.js';
 import type { RegionServers } from './region-servers.js';
 import type { ServerPeers } from './server-peers.js';
@@ -49,10 +48,6 @@ export class RpcUploadPeers implements UploadPeers {
 
   async replicate({ address }: UploadPeer, { digest, size }: UploadContent): Promise<void> {
     if (address === '') throw new Error('it is down');
-    try {
-      await this.#deps.rpc.call(address, UploadReplicate, { digest, size }, { timeoutMs: REPLICATE_TIMEOUT_MS });
-    } catch (error) {
-      throw isSteppeError(error, 'RPC_METHOD_UNKNOWN') ? new Error('it must be upgraded', { cause: error }) : error;
-    }
+    await this.#deps.rpc.call(address, UploadReplicate, { digest, size }, { timeoutMs: REPLICATE_TIMEOUT_MS });
   }
 }

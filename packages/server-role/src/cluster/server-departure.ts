@@ -10,7 +10,6 @@ import { sleep, type Clock } from '@steppe/runtime';
 import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import type { Leadership, ServerState, StateStore } from '@steppe/state';
 import { UPLOADS } from '@steppe/state/internal';
-import { isSteppeError } from '@steppe/values';
 import { UploadListMissing } from '../rpc/upload-endpoints.js';
 import type { RegionServers } from './region-servers.js';
 
@@ -119,12 +118,7 @@ export class ServerDeparture implements Departure, RpcContribution {
   }
 
   /** `undefined` if the server does not work. */
-  async #fetchIds({ address }: RegionServer): Promise<readonly string[] | undefined> {
-    try {
-      return await this.#deps.rpc.call(address, StatusServerIds, null, { timeoutMs: CALL_TIMEOUT_MS });
-    } catch (error) {
-      if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) return undefined;
-      throw new Error(`the server at ${address} must be upgraded first`, { cause: error });
-    }
+  #fetchIds({ address }: RegionServer): Promise<readonly string[] | undefined> {
+    return this.#deps.rpc.call(address, StatusServerIds, null, { timeoutMs: CALL_TIMEOUT_MS }).catch(() => undefined);
   }
 }

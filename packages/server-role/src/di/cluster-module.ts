@@ -87,7 +87,6 @@ export const clusterModule = new ContainerModule(({ bind }) => {
         servers,
         leadership,
         storagePeers: peers,
-        // Servers of version 0.1.0 support this method, too.
         ping: (address) => rpc.call(address, StatusPing, null, { timeoutMs: PING_MS }),
       }),
   );

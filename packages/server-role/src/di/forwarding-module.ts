@@ -28,19 +28,7 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
     },
     ({ identity, ...deps }) => new NodeConnections({ region: identity.region, ...deps }),
   );
-  provide(
-    bind(NodeTokens),
-    {
-      identity: AgentIdentity,
-      state: StateStore,
-      peers: ServerPeers,
-      foreign: ForeignTokens,
-      rpc: RpcClient,
-      clock: Clock,
-    },
-    ({ identity: { region }, peers, ...deps }) =>
-      new NodeTokens({ ...deps, servers: () => peers.alive(region).map(({ peerAddress }) => peerAddress) }),
-  );
+  provide(bind(NodeTokens), { state: StateStore, foreign: ForeignTokens }, (deps) => new NodeTokens(deps));
   provide(
     bind(TargetResolver),
     {

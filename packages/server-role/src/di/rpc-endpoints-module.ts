@@ -20,6 +20,7 @@ import { AddressFeed } from '../addresses/address-feed.js';
 import { RegionAddresses } from '../addresses/region-addresses.js';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { outerServersOf } from '../cluster/outer-servers.js';
+import { OutdatedServers } from '../cluster/outdated-servers.js';
 import { ClusterEndpoints } from '../rpc/cluster-endpoints.js';
 import { DiskEndpoints } from '../rpc/disk-endpoints.js';
 import { EvictionGuard } from '../rpc/eviction-guard.js';
@@ -38,8 +39,14 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
   provide(bind(ClientCertificateCheck), { guard: EvictionGuard }, ({ guard }) => guard.checkHttpsClient);
   provide(
     bind(RpcServerOptions),
-    { config: AgentConfig, addresses: AgentAddresses, startup: ServerStartup, guard: EvictionGuard },
-    ({ config, addresses, startup, guard }) => ({
+    {
+      config: AgentConfig,
+      addresses: AgentAddresses,
+      startup: ServerStartup,
+      guard: EvictionGuard,
+      outdated: OutdatedServers,
+    },
+    ({ config, addresses, startup, guard, outdated }): RpcServerOptions => ({
       host: config.addresses.rpc,
       otherHosts: outerHostsOf(config),
       port: config.ports.rpc,
@@ -47,8 +54,8 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
       keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
       keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
-      withoutSchema: 'refuse' as const,
-      admit: startup.admitCall,
+      withoutSchema: 'refuse',
+      admit: (call) => outdated.admitCall(call) ?? startup.admitCall(call),
       checkPeer: guard.checkPeer,
       onListening: (port: number) => addresses.rpcBound(port),
     }),

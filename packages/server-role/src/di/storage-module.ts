@@ -10,6 +10,7 @@ import { ProgressProbe } from '@steppe/runtime/internal';
 import { Leadership, SingleServerOptions, StateEngine, StateOptions, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { LeaderContact } from '../cluster/leader-contact.js';
+import { OutdatedServers } from '../cluster/outdated-servers.js';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
 import { IdentityHold } from '../identity/identity-hold.js';
 import { memberSettings, runsMember } from '../state/member-settings.js';
@@ -81,6 +82,13 @@ export const storageModule = new ContainerModule(({ bind }) => {
     ({ leadership, engine, startup, contact }) => new LeaderCheck(leadership, engine, startup, contact),
   );
   bind(HealthCheck).toService(LeaderCheck);
+  provide(
+    bind(OutdatedServers),
+    { identity: AgentIdentity, membership: Membership, leadership: Leadership, logger: namedLogger('nomad') },
+    ({ identity: { region }, ...deps }) => new OutdatedServers({ ...deps, region }),
+  );
+  bind(Startable).toService(OutdatedServers);
+  bind(HealthCheck).toService(OutdatedServers);
   provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));
   bind(HealthCheck).toService(StorageCheck);
   provide(bind(ProgressProbe), { config: AgentConfig, logger: namedLogger('nomad') }, ({ config, logger }) => {

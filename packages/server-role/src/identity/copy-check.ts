@@ -177,7 +177,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   async #reportTo(original: string): Promise<void> {
     const { serverId, address } = this.#options;
-    // The next round repeats it, and a server of an earlier release cannot be told.
+    // The next round repeats it.
     await this.#deps.rpc
       .call(original, StatusReportTwin, { serverId, address }, { timeoutMs: ASK_MS.moved })
       .catch(() => undefined);

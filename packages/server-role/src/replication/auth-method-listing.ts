@@ -3,13 +3,12 @@ import { apiError, type TargetResolver } from '@steppe/http';
 import type { StateReads } from '@steppe/region';
 import { sharedAuthItems, type SharedAuthItem } from '@steppe/region/internal';
 import { defineRpcStream, rpcStreamEndpoint, type RpcClient, type RpcEndpoint } from '@steppe/rpc';
-import { sleep, type Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
-import { isSteppeError, Secret } from '@steppe/values';
+import { Secret } from '@steppe/values';
 import type { RegionReadsOptions } from './region-reads.js';
 
-/** The methods with their secrets, which the HTTP API never shows, and the rules. Earlier releases lack it. */
+/** The methods with their secrets, which the HTTP API never shows, and the rules. */
 const AclShareAuthMethods = defineRpcStream<{ readonly secretId: string; readonly after: number }, SharedAuthItem>(
   'ACL.ShareAuthMethods',
   { callers: ['server'] },
@@ -24,12 +23,9 @@ interface EndpointDeps {
 interface ListingDeps {
   readonly targets: Pick<TargetResolver, 'resolve'>;
   readonly rpc: Pick<RpcClient, 'stream'>;
-  readonly clock: Clock;
 }
 
 const WAIT_MS = 300_000;
-/** How often a region with servers of an earlier release is asked again. They log a warning each time. */
-const UPGRADE_POLL_MS = 30_000;
 
 /** Serves the servers of other regions, if they have a management token. */
 export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): RpcEndpoint =>
@@ -49,19 +45,11 @@ export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): R
     yield* sharedAuthItems(value, index);
   });
 
-/** Asks a server of the authoritative region. One of an earlier release sees no methods, so it is asked again later. */
-export const authMethodListing = ({ region, token }: RegionReadsOptions, { targets, rpc, clock }: ListingDeps) =>
+/** Asks a server of the authoritative region. */
+export const authMethodListing = ({ region, token }: RegionReadsOptions, { targets, rpc }: ListingDeps) =>
   async function* (after: number, signal: AbortSignal): AsyncGenerator<SharedAuthItem> {
-    for (;;) {
-      const server = await targets.resolve({ serverId: '', nodeId: '', region, unnamed: 'leader' });
-      if (server.kind !== 'server') throw apiError('REGION_UNKNOWN');
-      try {
-        const request = { secretId: token().reveal(), after };
-        yield* rpc.stream(server.address, AclShareAuthMethods, request, { region, signal, timeoutMs: 2 * WAIT_MS });
-        return;
-      } catch (error) {
-        if (!isSteppeError(error, 'RPC_METHOD_UNKNOWN')) throw error;
-      }
-      await sleep(clock, UPGRADE_POLL_MS, { signal });
-    }
+    const server = await targets.resolve({ serverId: '', nodeId: '', region, unnamed: 'leader' });
+    if (server.kind !== 'server') throw apiError('REGION_UNKNOWN');
+    const request = { secretId: token().reveal(), after };
+    yield* rpc.stream(server.address, AclShareAuthMethods, request, { region, signal, timeoutMs: 2 * WAIT_MS });
   };

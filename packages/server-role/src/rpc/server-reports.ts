@@ -8,7 +8,7 @@ import type { LeaderContact } from '../cluster/leader-contact.js';
 
 /**
  * How up to date the state of a server is. The request is the offset of that server's clock from the majority, if the
- * leader knows it. Earlier versions ignore it, and send `null`.
+ * leader knows it.
  */
 const StatusServerReport = defineRpcMethod<ClockOffset | null, ServerReport>('Status.ServerReport', {
   callers: ['server'],

@@ -17,19 +17,21 @@ test.each([
   { what: 'a client of the cluster', role: 'client', issuer: pinned, skewMs: 0, error: 'not for server.global.nomad' },
   { what: 'a server that only lists the pinned CA', role: 'server', issuer: other, skewMs: 0, error: 'has not proved' },
   { what: 'a server with another time', role: 'server', issuer: pinned, skewMs: 3_600_000, error: 'seconds behind' },
-] as const)('the token is not sent to $what', async ({ role, issuer, skewMs, error }) => {
+  { what: 'a server that is too old', role: 'server', issuer: pinned, skewMs: 0, error: 'to 0.6.0 first' },
+] as const)('the token is not sent to $what', async ({ what, role, issuer, skewMs, error }) => {
   const key = createKey();
   const cert = await issueLocally(
     { role, key, settings: DEFAULT_SETTINGS },
     { certificate: issuer.ca, key: issuer.caKey },
     clock.now(),
   );
+  const Version = what.endsWith('too old') ? '0.5.0' : '0.6.0';
   const paths: (string | undefined)[] = [];
   const server = await MockServer.start(
     (request, response) => {
       paths.push(request.url);
       response.end(
-        JSON.stringify({ CA: pinned.ca + other.ca, Region: 'global', Time: new Date(clock.now() + skewMs) }),
+        JSON.stringify({ CA: pinned.ca + other.ca, Region: 'global', Time: new Date(clock.now() + skewMs), Version }),
       );
     },
     { tls: { key, cert } },

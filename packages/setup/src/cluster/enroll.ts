@@ -2,6 +2,7 @@ import { createCertificateRequest } from '@steppe/certificates';
 import { formatJoinToken, pinnedCa, regionProof, type JoinTokenParts } from '@steppe/certificates/internal';
 import { secretDigest } from '@steppe/domain';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { versionRefusal } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
 import { isIP } from 'node:net';
@@ -65,6 +66,7 @@ const CA_REPLY = v.object({
   CA: v.string(),
   Region: v.pipe(v.string(), v.check(isRegion)),
   Time: v.pipe(v.string(), v.transform(Date.parse), v.finite()),
+  Version: v.optional(v.string()),
 });
 
 const RENEWAL_REPLY = v.object({ CA: v.string(), Certificate: v.string() });
@@ -194,6 +196,8 @@ async function fetchPinnedAuthority(
         'Check that the address and the token are from the same cluster. If its CA has changed since, use a new token from `steppe join-token create`. Otherwise, the connection is being intercepted.',
     });
   }
+  const outdated = versionRefusal(`The server at ${place}`, authority.Version);
+  if (outdated !== undefined) throw refusal({ cause: `${printable(outdated)}.`, remedy: 'The token was not sent.' });
   refuseIfAny(skewedClock({ sentMs, serverMs, receivedMs }));
   return { ca, region };
 }

@@ -17,10 +17,10 @@ export interface JoinStatus {
   readonly hasLostState: boolean;
 }
 
-/** `unverified`: no connection, or not with a trusted certificate. `unsupported`: an earlier release has answered. */
+/** `unverified`: no connection, or not with a trusted certificate. */
 export type StatusReply =
   | ({ readonly kind: 'answered' } & JoinStatus)
-  | { readonly kind: 'unverified' | 'unsupported' | 'unavailable'; readonly problem: string };
+  | { readonly kind: 'unverified' | 'unavailable'; readonly problem: string };
 
 const ID = v.pipe(v.string(), v.regex(/^[\w-]{0,64}$/));
 const REPLY = v.object({
@@ -37,8 +37,7 @@ export async function fetchJoinStatus(api: Required<AgentApi>, agentId: string |
   const reply = await callAgent(api, `/v1/join/status/${encodeURIComponent(agentId ?? 'none')}`).catch(errorMessage);
   if (typeof reply === 'string') return { kind: 'unverified', problem: printable(reply) };
   const status = tryDecodeJson(REPLY, reply.body);
-  if (status === undefined)
-    return { kind: reply.status === 404 ? 'unsupported' : 'unavailable', problem: printable(reply.body) };
+  if (status === undefined) return { kind: 'unavailable', problem: printable(reply.body) };
   const { RegionID: regionId, EtcdClusterID: etcdClusterId, Servers: servers, AwaitsVote: awaitsVote } = status;
   return {
     kind: 'answered',

@@ -19,10 +19,7 @@ interface KnownServers {
   readonly members: readonly string[];
 }
 
-/**
- * Why the region cannot do without a server for a moment; `undefined` if it can. It needs no token, and asks only what
- * servers of 0.2.0 answer too.
- */
+/** Why the region cannot do without a server for a moment; `undefined` if it can. It needs no token. */
 export async function findQuorumProblem(
   own: Required<AgentApi>,
   settings: Settings,

@@ -7,7 +7,7 @@ const REPLY = v.object({ SourceAddress: v.optional(v.pipe(v.string(), v.ip()), '
 
 /**
  * The address from which the quickest of some servers sees this machine come.
- * @returns `''` if that server is too old to tell, and `undefined` if none answers
+ * @returns `''` if its reply names none, and `undefined` if none answers
  */
 export const fetchSourceAddress = (apis: readonly Required<AgentApi>[]): Promise<string | undefined> =>
   Promise.any(apis.map((api) => callAgent(api, '/v1/join/ca', { timeoutMs: TIMEOUT_MS }))).then(

@@ -11,7 +11,7 @@ interface Reported extends Pick<SavedConnection, 'outerServers'> {
 
 /**
  * Stores the servers that one of them has reported, unless the connection was replaced meanwhile. Never throws.
- * Outer addresses stay out of `servers`, because 0.5.0 would take them for servers that have left.
+ * Outer addresses stay out of `servers`, which has one address for each server.
  */
 export function rememberServers(
   used: SavedConnection,

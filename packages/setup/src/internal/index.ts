@@ -20,7 +20,7 @@ export type { SetupHost } from '../machine/setup-host.js';
 export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { BackedUpUpload, Backup } from '../restore/backup.js';
-export { fetchRunningVersion } from '../cluster/running-version.js';
+export { versionInHealth } from '../steps/running-versions.js';
 export { OLDEST_ETCD } from '@steppe/domain/internal';
 export { newerEtcdRemedy } from '../plan/etcd-remedy.js';
 export { findUnfinishedCommand, layoutOf } from '../plan/layout.js';

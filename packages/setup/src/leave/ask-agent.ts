@@ -61,7 +61,7 @@ export async function askAgent(
       rmSync(file, { force: true });
       return {
         status: 'failed',
-        reason: 'its agent does not answer. One of an earlier release must be restarted with this one',
+        reason: 'its agent does not answer',
       };
     }
   }

@@ -6,7 +6,7 @@ const closed = { ...DEFAULT_SETTINGS, outerAddress: '192.0.2.1', closesPorts: tr
 const opened = (text: string) =>
   reconfigured(text, { role: 'client', from: closed, to: DEFAULT_SETTINGS, obsoleteServers: [] });
 
-test('settings that are turned off leave no key that 0.5.0 would refuse', () => {
+test('settings that are turned off leave no key', () => {
   expect(opened('close_ports = true\nadvertise {\n  http = "a"\n  outer = "192.0.2.1"\n}\n')).toBe(
     'advertise {\n  http = "a"\n}\n',
   );

@@ -50,13 +50,8 @@ test('names the jobs that have lost tasks', async () => {
   expect(lines.at(-1)).toMatch(/^WARNING: .* 310 seconds, .*: db \(namespace shop\), web\.$/);
 });
 
-test('under earlier servers, only a slow restart gets a warning', async () => {
-  const link = { announce: async () => undefined };
-  expect(await restart(link, 3)).toEqual([]);
-  expect(await restart(link, 40)).toEqual([expect.stringContaining('may have replaced tasks')]);
-});
-
 test('goes on if no server answers', async () => {
   const announce = () => Promise.reject(new Error('refused'));
   expect(await restart({ announce }, 3)).toEqual(['WARNING: The servers could not be told of the restart: refused']);
+  expect((await restart({ announce }, 40)).at(-1)).toContain('may have replaced tasks');
 });

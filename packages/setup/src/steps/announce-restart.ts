@@ -19,7 +19,7 @@ const SAFE_PAUSE_MS = 10_000;
 const MAX_NAMED_JOBS = 20;
 
 /** `undefined` for a server, and for a client that has never run. */
-function readAccess({ layout, settings }: Installation, host: SetupHost): NodeAccess | undefined {
+export function readAccess({ layout, settings }: Installation, host: SetupHost): NodeAccess | undefined {
   const { node, directory } = readAgentData(layout, host);
   const cert = readIfPresent(layout.certificate);
   if (layout.role !== 'client' || node === undefined || cert === undefined) return undefined;

@@ -18,7 +18,7 @@ import { LEAVE_FIRST } from './membership.js';
 /** The answers of a server in the machine's own region. */
 export interface Contact {
   readonly server: Endpoint;
-  /** `undefined` without a leader, and from an earlier release. */
+  /** `undefined` without a leader. */
   readonly status: JoinStatus | undefined;
   /** `undefined` without a valid token. */
   readonly enrollment?: Enrollment;
@@ -102,7 +102,7 @@ async function continueRefused(
   const isStranger = reply.kind === 'unverified' && (await letsMachinesJoin(server));
   if (isStranger || problems.some(isNameTaken) || hasSameId(machine, status, host) === false)
     throw refusal(...problems);
-  const canRenew = layout.role === 'client' && (reply.kind === 'answered' || reply.kind === 'unsupported');
+  const canRenew = layout.role === 'client' && reply.kind === 'answered';
   const holder = { node: readAgentData(layout, host).node, key: readFileSync(layout.key, 'utf8') };
   const issued = canRenew
     ? await renewCertificate(serverApi(machine, server), holder, machine.settings.address)

@@ -82,7 +82,7 @@ function createHost() {
   output = '';
   const write = (text: string): void => void (output += text);
   return createProcessHost({
-    version: '0.4.0',
+    version: '0.7.0',
     environment: {},
     writeOut: write,
     writeError: write,
@@ -212,7 +212,7 @@ skipUnless(
   const { cluster, layout } = await createNode();
   const client = await joinAs('client', cluster);
   const tls = { key: read(layout.key), cert: read(layout.certificate) };
-  await MockServer.start((_, response) => void response.setHeader(VERSION_HEADER, '0.4.0').end('{}'), {
+  await MockServer.start((_, response) => void response.setHeader(VERSION_HEADER, '0.7.0').end('{}'), {
     tls,
     host: address,
     port: 4646,

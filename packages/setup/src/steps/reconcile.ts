@@ -23,6 +23,7 @@ import {
 } from './installation.js';
 import { checkMove, findPeersToOutwait, outwaitPeers } from './move-server.js';
 import { refreshCredentials } from './refresh-credentials.js';
+import { fetchOwnVersion, refuseOutdatedAgent } from './running-versions.js';
 import { findAgentProblem, isHeldBack, stopForRestart, type AgentStart } from './start-agent.js';
 import type { Survey } from './survey.js';
 
@@ -58,6 +59,7 @@ export async function reconcile(
   host: SetupHost,
 ): Promise<{ readonly installation: Installation; readonly facts: AgentStart }> {
   const { earlier, survey, contact } = situation;
+  if (survey.running !== undefined) refuseOutdatedAgent(earlier, await fetchOwnVersion(earlier));
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));

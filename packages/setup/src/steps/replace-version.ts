@@ -1,9 +1,8 @@
 import { compareVersionTexts } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { join } from 'node:path';
-import { callAgent, printable } from '../cluster/agent-api.js';
+import { printable } from '../cluster/agent-api.js';
 import { findQuorumProblem, ONLY_TWO } from '../cluster/quorum.js';
-import { fetchRunningVersion } from '../cluster/running-version.js';
 import { parseServers } from '../connection/saved-connection.js';
 import { failure } from '../errors.js';
 import { restartBackground } from '../machine/background.js';
@@ -16,17 +15,11 @@ import type { Runner, UpgradeOptions } from '../plan/start-plan.js';
 import { readAgentData } from './agent-data.js';
 import { announceRestart } from './announce-restart.js';
 import { ownApi, type Installation } from './installation.js';
+import { fetchOwnVersion, refuseOutdatedServers } from './running-versions.js';
 import { tryVersion } from './try-version.js';
 
 const DEFAULT_WAIT_MS = 120_000;
 const POLL_MS = 1_000;
-
-/** The version of the agent that answers on the installation's port. */
-const versionOf = (installation: Installation): Promise<string | undefined> =>
-  fetchRunningVersion(async (path) => {
-    const { status, headers } = await callAgent(ownApi(installation), path);
-    return { status, header: (name) => headers?.[name] };
-  });
 
 /**
  * Restarts a running agent if it has another version than this program, or for an upgrade another Node.js.
@@ -40,7 +33,7 @@ export async function replaceOtherVersion(
   host: SetupHost,
 ): Promise<PlannedRestart | undefined> {
   const { layout, settings } = installation;
-  const running = (await versionOf(installation)) ?? host.version;
+  const running = (await fetchOwnVersion(installation)) ?? host.version;
   const { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS } = upgrade ?? {};
   const hasOtherNode = upgrade !== undefined && runner === 'systemd' && (await runsOtherNode(layout, host));
   if (running === host.version && !hasOtherNode) return undefined;
@@ -55,6 +48,7 @@ export async function replaceOtherVersion(
     throw failure(
       `${differs}\nAn earlier version may not read its data. Install ${running}, or roll back with \`${forced}\`.`,
     );
+  if (!force) await refuseOutdatedServers(installation, `The ${layout.role} ${settings.name} was not restarted.`, host);
   host.print(differs);
   const trial =
     force || isChecked
@@ -97,7 +91,7 @@ async function awaitQuorum(installation: Installation, waitMs: number, host: Set
 /** @throws SETUP_FAILED if the agent, which is healthy, has another version than this program */
 export async function requireOwnVersion(installation: Installation, runner: Runner, host: SetupHost): Promise<void> {
   const { layout, settings } = installation;
-  const running = await versionOf(installation);
+  const running = await fetchOwnVersion(installation);
   if (running === host.version) return;
   const remedy =
     runner === 'systemd'

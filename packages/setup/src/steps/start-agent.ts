@@ -35,6 +35,7 @@ import { ownApi, type Installation } from './installation.js';
 import { prepareClosing } from './prepare-closing.js';
 import { stopAgent } from './local-agents.js';
 import { replaceOtherVersion, requireOwnVersion } from './replace-version.js';
+import { refuseOutdatedServers } from './running-versions.js';
 
 const READY_TIMEOUT_MS = 120_000;
 const NOTICE_AFTER_MS = 5_000;
@@ -163,10 +164,7 @@ export async function findAgentProblem(
   if (health.status !== 200)
     return tryDecodeJson(HEALTH, health.body)?.[installation.layout.role]?.message ?? health.body;
   const status = await fetchStatus(installation, witness, host);
-  if (status.kind !== 'unsupported')
-    return status.kind === 'answered' && status.problem === '' ? undefined : status.problem;
-  // With servers of an earlier release, it must suffice that the agent reaches one.
-  return findPathProblem(installation);
+  return status.kind === 'answered' && status.problem === '' ? undefined : status.problem;
 }
 
 function fetchStatus(installation: Installation, witness: Endpoint | undefined, host: SetupHost): Promise<StatusReply> {
@@ -206,7 +204,10 @@ async function untilReady(
     const reason = pathProblem ?? problem;
     if (isEvictionRefusal(reason))
       throw failure(`The servers refuse this client: ${EVICTION_REFUSAL}.\n${evictionRemedy(invocation)}`);
-    if (isSlow && !hasNotified) host.print(`  Still waiting: ${printable(reason)}`);
+    if (isSlow && !hasNotified) {
+      await refuseOutdatedServers(installation, `The ${layout.role} runs, but is not ready until then.`, host);
+      host.print(`  Still waiting: ${printable(reason)}`);
+    }
     hasNotified = isSlow;
     if (waitedMs > READY_TIMEOUT_MS) {
       const advice = `If the servers have moved, or have new keys, run \`${commandLine(invocation, 'join')}\` with a new token.`;

@@ -263,6 +263,7 @@ export class EtcdLeadership implements Leadership, Startable {
 
   #record(): string {
     const record: ServerRecord = { id: this.#options.serverId, rpcAddress: this.#options.rpcAddress() };
+    // A server of 0.6.0 makes no large writes unless all others have registered with this format.
     return JSON.stringify({ ...record, format: NEWEST_FORMAT });
   }
 

@@ -49,10 +49,6 @@ const GATHER = 'Start the other servers. If they run, check `retry_join`, `encry
 const OF_STORAGE = /\b(etcd|disk|storage)\b/i;
 const STARTING = /^the server is starting/;
 
-/** Servers up to 0.3.0 send no code. */
-const hasNoQuorum = (trouble: string, code: string | undefined): boolean =>
-  code === undefined ? trouble.includes('has no quorum') : code === 'NO_QUORUM';
-
 /** Whether a server's health message says that it has not loaded the state yet. */
 export const isStarting = (trouble: string | undefined): boolean => STARTING.test(trouble ?? '');
 
@@ -125,7 +121,7 @@ function lostQuorum(quorum: Quorum | undefined, trouble: string): Outage {
 }
 
 function withoutLeader({ quorum, trouble = '', code }: Evidence & { state: 'no-leader' }): Outage {
-  if (hasNoQuorum(trouble, code) || (quorum !== undefined && isShort(quorum))) return lostQuorum(quorum, trouble);
+  if (code === 'NO_QUORUM' || (quorum !== undefined && isShort(quorum))) return lostQuorum(quorum, trouble);
   if (isStarting(trouble)) {
     const remedy = trouble.includes('bootstrap') ? GATHER : "If this lasts, read the server's log.";
     return stale('The server is starting', `It has no copy of the state yet, and reports: ${quoted(trouble)}`, remedy);
@@ -167,7 +163,7 @@ function withLeader({
       'If this lasts, check that port 4647 is open between the servers.',
     );
   }
-  if (hasNoQuorum(trouble, code)) return lostQuorum(quorum, trouble);
+  if (code === 'NO_QUORUM') return lostQuorum(quorum, trouble);
   if (OF_STORAGE.test(trouble)) return storageOutage(trouble, false);
   // The etcd member of a stopped server keeps voting for a while.
   if (quorum === undefined || !isShort(quorum)) return undefined;

@@ -7,7 +7,10 @@ type Reply = Error | { readonly status: number; readonly body: string; readonly 
 
 const json = (value: unknown, status = 200): Reply => ({ status, body: JSON.stringify(value) });
 const health = (message: string): Reply =>
-  json({ server: { ok: message === 'ok', message } }, message === 'ok' ? 200 : 500);
+  json(
+    { server: { ok: message === 'ok', message, code: message.endsWith('no quorum') ? 'NO_QUORUM' : undefined } },
+    message === 'ok' ? 200 : 500,
+  );
 const members = (...statuses: readonly string[]): Reply =>
   json({
     Members: statuses.map((Status, index) => ({

@@ -12,19 +12,15 @@ const LAUNCHERS: ReadonlyMap<string, string> = new Map([
   ['parameterized', 'ParameterizedJob'],
 ]);
 
-/** @param fields - how a list names the status, and says that a job launches others */
-function queryOf(
-  { namespace = '*', from = '', text = '', status = '', type = '' }: Asked,
-  fields: { readonly status: string; readonly isSet: string },
-) {
+function queryOf({ namespace = '*', from = '', text = '', status = '', type = '' }: Asked) {
   const launcher = LAUNCHERS.get(type);
   return {
     namespace,
     filter: all(
       NOT_LAUNCHED,
       text === '' ? undefined : contains('Name', text),
-      status === '' ? undefined : equals(fields.status, status),
-      type === '' ? undefined : launcher === undefined ? equals('Type', type) : `${launcher} ${fields.isSet}`,
+      status === '' ? undefined : equals('JobStatus', status),
+      type === '' ? undefined : launcher === undefined ? equals('Type', type) : `${launcher} == true`,
     ),
     per_page: PAGE_SIZE,
     ...(from === '' ? {} : { next_token: from }),
@@ -39,10 +35,7 @@ export const healthIn = ({ health = '' }: Asked): string =>
 export function healthQuery(asked: Asked) {
   const health = healthIn(asked);
   return {
-    ...queryOf(asked, { status: 'JobStatus', isSet: '== true' }),
+    ...queryOf(asked),
     ...(health === '' ? {} : { status: health === NEEDS_ATTENTION ? TROUBLED.join() : health }),
   };
 }
-
-/** For `/v1/jobs`, on servers that do not report health. */
-export const plainQuery = (asked: Asked) => queryOf(asked, { status: 'Status', isSet: 'is not empty' });

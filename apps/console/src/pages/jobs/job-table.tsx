@@ -10,18 +10,12 @@ import { useJobUsage } from '../../parts/usage/use-usage.js';
 import { appLink } from '../app/app-link.js';
 import { HEALTHS } from '../overview/job-problems.js';
 
-/** A job with its health, or from a server of an earlier release with its plain status. */
-export type JobRow = Omit<JobHealth, 'Status' | 'Reason'> & {
-  readonly Status: string;
-  readonly Reason?: string;
-  readonly app?: App;
-};
+export type JobRow = Omit<JobHealth, 'Status'> & { readonly Status: string; readonly app?: App };
 
 type Judged = Pick<JobRow, 'Status' | 'Reason' | 'Periodic' | 'ParameterizedJob'>;
 
 interface JobTableProps {
   readonly rows: readonly JobRow[];
-  readonly hasHealth: boolean;
   readonly isStale: boolean;
   readonly isFiltered: boolean;
 }
@@ -82,7 +76,7 @@ const APP: Column<JobRow> = {
     ),
 };
 
-export function JobTable({ rows, hasHealth, isStale, isFiltered }: JobTableProps) {
+export function JobTable({ rows, isStale, isFiltered }: JobTableProps) {
   const usageOf = useJobUsage(rows);
   const usage = (resource: 'CPU' | 'Memory'): Column<JobRow> => ({
     name: resource,
@@ -101,9 +95,9 @@ export function JobTable({ rows, hasHealth, isStale, isFiltered }: JobTableProps
       ),
     },
     {
-      name: hasHealth ? 'Health' : 'Status',
-      by: ({ Status }) => (hasHealth ? HEALTHS.indexOf(Status) : Status),
-      show: (job) => <Health of={job} mayBeGreen={hasHealth && !isStale} />,
+      name: 'Health',
+      by: ({ Status }) => HEALTHS.indexOf(Status),
+      show: (job) => <Health of={job} mayBeGreen={!isStale} />,
     },
     ...(rows.some(({ app }) => app !== undefined) ? [APP] : []),
     { name: 'Running', by: (job) => -(job.Running ?? 0), show: (job) => <Running of={job} />, isNumber: true },

@@ -1,5 +1,5 @@
 import { Boxes, Cpu, Server, type LucideIcon } from 'lucide-preact';
-import { HEALTHS, NEEDS_ATTENTION } from './job-problems.js';
+import { NEEDS_ATTENTION } from './job-problems.js';
 import type { Kind } from './problem.js';
 
 interface KindOfObject {
@@ -16,8 +16,7 @@ export const KINDS: Readonly<Record<Kind, KindOfObject>> = {
     title: 'Jobs',
     icon: Boxes,
     problemsHref: `/jobs?health=${encodeURIComponent(NEEDS_ATTENTION)}`,
-    // Servers of earlier releases count jobs by their status.
-    hrefOf: (status) => `/jobs?${HEALTHS.includes(status) ? 'health' : 'status'}=${status}`,
+    hrefOf: (status) => `/jobs?health=${status}`,
   },
   node: {
     title: 'Nodes',

@@ -107,8 +107,7 @@ export function useRegionState(): RegionState {
     sources: [
       { ...jobs, kind: 'job' },
       { ...nodes, kind: 'node' },
-      // Servers of earlier releases do not count nodes.
-      ...(nodeCounts.status === 404 ? [] : [{ ...nodeCounts, kind: 'node' } as const]),
+      { ...nodeCounts, kind: 'node' },
       ...serverSources.map((live) => ({ ...live, kind: 'server' }) as const),
     ],
     totals,

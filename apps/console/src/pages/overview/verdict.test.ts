@@ -26,7 +26,6 @@ test.each<[string, Partial<Findings>]>([
   ['Checking', { seesAll: undefined }],
   ['during the outage', { hasOutage: true }],
   ['jobs cannot be read. No leader', { sources: sources({ problem: 'No leader' }) }],
-  ['too old', { sources: sources({ ...DENIED, status: 404 }) }],
   ['may not see every namespace', { seesAll: false }],
   ['can see Your token cannot read the health of nodes or servers', { sources: sources({}, DENIED) }],
   ['unknown Your token', { sources: sources(DENIED, DENIED) }],

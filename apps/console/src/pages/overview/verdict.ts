@@ -30,7 +30,6 @@ export interface Verdict {
 }
 
 const DENIED = 403;
-const NOT_FOUND = 404;
 
 const kindsOf = (sources: readonly Source[]): readonly string[] => [...new Set(sources.map(({ kind }) => `${kind}s`))];
 const listed = (sources: readonly Source[], type: 'conjunction' | 'disjunction'): string =>
@@ -44,8 +43,10 @@ function doubtOf({ sources, hasOutage, seesAll }: Findings): Verdict | undefined
   if (hasOutage) return { ...unknown, detail: 'Problems may be missing or out of date during the outage.' };
   const failed = sources.filter(({ problem, status }) => problem !== undefined && status !== DENIED);
   if (failed[0] !== undefined) {
-    const why = failed[0].status === NOT_FOUND ? 'The servers are too old to report it.' : failed[0].problem;
-    return { ...unknown, detail: `The health of ${listed(failed, 'conjunction')} cannot be read. ${why}` };
+    return {
+      ...unknown,
+      detail: `The health of ${listed(failed, 'conjunction')} cannot be read. ${failed[0].problem}`,
+    };
   }
   if (seesAll === undefined || sources.some(isLoading)) {
     return { tone: 'neutral', title: 'Checking the region', detail: '', state: 'loading' };

@@ -58,11 +58,7 @@ const searchVolumes: Source = async (query) => {
   const list = async (prefix: string, signal: AbortSignal): Promise<readonly Item[]> =>
     (await client.get('/v1/volumes', { ...EVERYWHERE, type: 'host', prefix }, { signal })).map(volumeItem);
   const Context = 'host_volumes';
-  // Servers of earlier releases accept this context, but leave it out of the reply.
-  const { Matches } = await query.once(Context, (signal) =>
-    client.put('/v1/search', EVERYWHERE, { Prefix: '', Context }, { signal }),
-  );
-  const found = Context in Matches ? await fuzzy(Context, query) : undefined;
+  const found = await fuzzy(Context, query);
   if (found === undefined) return query.once('volumes', (signal) => list('', signal));
   return [
     ...found

@@ -7,7 +7,7 @@ import { allocationItem, shortId } from './describe.js';
 import type { Item } from './item.js';
 import { narrow } from './narrow.js';
 import { isAddressPrefix, isIdPrefix } from './rank.js';
-import { EVERYWHERE, fuzzy, hasStatus, PAGE, type Source } from './source.js';
+import { EVERYWHERE, fuzzy, PAGE, type Source } from './source.js';
 
 /** Without fuzzy search, each job with a matching task group or task takes a request. */
 const MAX_JOBS_READ = 4;
@@ -152,15 +152,9 @@ const searchServiceAddresses: Source = async ({ text, signal }) => {
   if (!isAddressPrefix(text)) return [];
   const Context = 'service_addresses';
   const find = (Prefix: string) => client.put('/v1/search', EVERYWHERE, { Prefix, Context }, { signal });
-  const replies = [];
-  try {
-    replies.push(await find(text.toLowerCase()));
-    // Addresses such as 10.0.0.12 may have crowded out 10.0.0.1.
-    if (replies[0]?.Truncations[Context] === true) replies.push(await find(`${text}:`));
-  } catch (error) {
-    // Servers of earlier releases do not have this context.
-    if (!hasStatus(error, 400)) throw error;
-  }
+  const replies = [await find(text.toLowerCase())];
+  // Addresses such as 10.0.0.12 may have crowded out 10.0.0.1.
+  if (replies[0]?.Truncations[Context] === true) replies.push(await find(`${text}:`));
   return replies
     .flatMap(({ Matches }) => Matches[Context] ?? [])
     .map((id): Item => {

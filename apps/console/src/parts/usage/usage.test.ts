@@ -59,8 +59,6 @@ test('asks for each ID once, in requests of bounded size', () => {
 test.each([
   [403, '', /token does not allow/],
   [404, 'NODE_UNREACHABLE', /node is unreachable/],
-  [404, '', /keeps no usage history/],
-  [404, 'JOB_NOT_FOUND', /keeps no usage history/],
   [500, 'NO_LEADER', /unavailable: the reason/],
 ])('explains the status %i %s', (status, code, text) => {
   const header = (name: string): string | null => (name === 'x-steppe-error' ? code : null);

@@ -15,7 +15,6 @@ export const TARGET_NODE = {
   name: ({ nodeId }: NodeTarget) => ({ nodeId, serverId: '' }),
   unnamed: 'this-agent',
   acceptsEmptyName: true,
-  olderServersForward: true,
 } as const;
 
 /** Nomad's clients name the node of some writes in the body. */

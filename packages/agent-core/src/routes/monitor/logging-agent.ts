@@ -7,5 +7,4 @@ export const LOGGING_AGENT: Extract<AnsweredBy<{ readonly target: AgentName }>, 
   unnamed: 'this-agent',
   unknownServer: 'TARGET_REFUSED',
   acceptsEmptyName: true,
-  olderServersForward: true,
 };

@@ -1,4 +1,4 @@
-import { INSTALLED_VERSION, compareVersionTexts } from '@steppe/domain/internal';
+import { INSTALLED_VERSION, compareVersionTexts, steppeVersionIn, versionRefusal } from '@steppe/domain/internal';
 import { offsetBetween } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
@@ -28,7 +28,7 @@ const CLOCKS = /^(server|client|peer)-clock$/;
 const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^(storage|schedulers|eval-broker)$/];
 
 /** Steppe's version is the build metadata of the API's. */
-export const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
+const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
 
 function versionFindings({ region }: Facts): readonly Outcome[] {
   const servers = (valueOf(region.servers) ?? [])
@@ -36,6 +36,7 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
     .map(({ Name, Tags }) => ({
       subject: `server ${Name}`,
       version: versionName(Tags?.['build'] ?? ''),
+      outdated: versionRefusal('It', steppeVersionIn(Tags?.['build'])),
       installed: Tags?.[INSTALLED_VERSION.tag],
     }));
   const nodes = (valueOf(region.nodes) ?? [])
@@ -43,16 +44,24 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
     .map((node) => ({
       subject: nodeSubject(node),
       version: versionName(node.Version),
+      outdated: versionRefusal('It', steppeVersionIn(node.Version)),
       installed: node.InstalledVersion,
     }));
   const newest = servers
     .map(({ version }) => version)
     .toSorted(compareVersionTexts)
     .at(-1);
-  const differing = newest === undefined ? [] : [...servers, ...nodes].filter(({ version }) => version !== newest);
+  const differing =
+    newest === undefined
+      ? []
+      : [...servers, ...nodes].filter(({ version, outdated }) => version !== newest && outdated === undefined);
   return [
     ...given(region.servers, () => []),
     ...given(region.nodes, () => []),
+    ...[...servers, ...nodes].flatMap(({ subject, outdated: cause }): readonly Finding[] => {
+      const remedy = 'Follow the manual of that release, and use its command line until then.';
+      return cause === undefined ? [] : [{ severity: 'critical', subject, cause, remedy }];
+    }),
     ...differing.map(
       ({ subject, version }): Finding => ({
         severity: 'warning',
@@ -61,10 +70,10 @@ function versionFindings({ region }: Facts): readonly Outcome[] {
         remedy: 'Finish the upgrade: the servers one at a time, then the client agents.',
       }),
     ),
-    ...[...servers, ...nodes].flatMap(({ subject, version, installed }): readonly Finding[] => {
+    ...[...servers, ...nodes].flatMap(({ subject, version, installed, outdated }): readonly Finding[] => {
       const cause = `It runs version ${version}, and its installed version is ${shorten(installed ?? '')}`;
       const remedy = 'Run `steppe upgrade` or `steppe-worker upgrade` on its machine, or restart its agent.';
-      return installed === undefined ? [] : [{ severity: 'warning', subject, cause, remedy }];
+      return installed === undefined || outdated !== undefined ? [] : [{ severity: 'warning', subject, cause, remedy }];
     }),
   ];
 }
@@ -136,7 +145,7 @@ const spaceFindings = ({ region }: Facts): readonly Outcome[] =>
 function healthFindings({ region }: Facts): readonly Outcome[] {
   const first = { subject: `the agent at ${region.address}`, flag: '' };
   return [
-    // This much needs no token, and older agents report it too.
+    // This much needs no token.
     ...(valueOf(region.health) ?? [])
       .filter((result) => !repeatsOutage(region, result) && !isDiagnosed(region, result))
       .map((result) => healthFinding(first, result)),

@@ -25,12 +25,6 @@ test('enable_debug is a gap in the ACLs', () => {
   expect(judge('security.acl', { agents })).toMatchObject([{ cause: expect.stringContaining('enable_debug') }]);
 });
 
-test('a node that ignores halt_restarts is named', () => {
-  const scheduler = { value: { Safeguards: { HaltDrains: true, HaltRestarts: true, StrictNamespaces: true } } };
-  const value = ['0.4.0', '0.5.0-dev', '0.5.0'].map((Name) => ({ ID: 'id', Name, Version: `2.0.6+steppe.${Name}` }));
-  expect(judge('region.safeguards', { scheduler, nodes: { value } })).toMatchObject([{ subject: 'node 0.4.0 (id)' }]);
-});
-
 test.each([
   [
     { value: { version: '3.7.1', replacement: { release: '3.7.9', advice: 'Update it.' } } },

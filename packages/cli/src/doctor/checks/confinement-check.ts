@@ -2,7 +2,6 @@ import type { AgentFacts, NodeAttributes } from '../facts/agent-facts.js';
 import { eachAgent, given, settingsOf, type Check, type Finding, type Outcome } from './check.js';
 
 interface Recommendation extends Pick<Finding, 'cause' | 'remedy'> {
-  /** False for an agent that is too old to have the setting, because it would refuse the remedy. */
   readonly isLacking: (attributes: NodeAttributes) => boolean;
   /** Whether the node is configured for the protection, and still lacks it. */
   readonly isFallback?: boolean;

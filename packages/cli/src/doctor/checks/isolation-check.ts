@@ -23,7 +23,7 @@ const ADVICE: ReadonlyMap<string, Advice> = new Map(
     SECRETS_ON_DISK: {
       cause: 'These allocations have their secrets on disk instead of in a tmpfs',
       remedy:
-        'Upgrade an agent of 0.4.0 or earlier, and fix what keeps it from mounting. Replace those that run with `steppe alloc stop ALLOC_ID`. Then delete the files of all ended ones with `steppe operator api -X PUT /v1/client/gc\\?node_id=NODE_ID`.',
+        'Fix what keeps the agent from mounting, if anything does. Replace those that run with `steppe alloc stop ALLOC_ID`. Then delete the files of all ended ones with `steppe operator api -X PUT /v1/client/gc\\?node_id=NODE_ID`.',
     },
     SECRETS_SWAPPABLE: {
       cause: 'The secrets of these allocations can be swapped out',

@@ -1,6 +1,6 @@
 import { BUILD } from '@steppe/agent-core';
 import { shellWord } from '@steppe/command-line';
-import { compareVersionTexts } from '@steppe/domain/internal';
+import { compareVersionTexts, versionRefusal } from '@steppe/domain/internal';
 import { commandLine } from '@steppe/setup/internal';
 import { valueOf } from '../facts/fact.js';
 import { hasCode } from '../facts/health-codes.js';
@@ -186,13 +186,14 @@ function versionFindings(agent: InstalledAgent, { machine: { program } }: Facts)
   if (version === undefined || version === BUILD.steppeVersion) return [];
   const upgrade =
     setup === undefined ? 'Restart the agent.' : `Run \`${commandLine({ program, dir: setup.dir }, 'upgrade')}\`.`;
+  const outdated = versionRefusal('It', version);
   const isNewer = compareVersionTexts(version, BUILD.steppeVersion) > 0;
   return [
     {
       severity: 'warning',
       subject: `the agent of ${subjectOf(agent)}`,
       cause: `It runs version ${version}, and the installed ${program} is ${BUILD.steppeVersion}`,
-      remedy: isNewer ? `Install version ${version} of ${program}.` : upgrade,
+      remedy: isNewer ? `Install version ${version} of ${program}.` : outdated === undefined ? upgrade : `${outdated}.`,
     },
   ];
 }

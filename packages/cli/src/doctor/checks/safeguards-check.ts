@@ -1,7 +1,4 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
 import { valueOf } from '../facts/fact.js';
-import { nodeSubject } from '../facts/region-facts.js';
-import { versionName } from './agent-checks.js';
 import type { Check, Facts, Finding } from './check.js';
 
 const FOR_ALL = [
@@ -24,22 +21,9 @@ function recommend({ region: { scheduler, csiVolumes } }: Facts): readonly Findi
       severity: 'info',
       subject: 'the region',
       cause: `As in Nomad, ${lacking.map(([, , risk]) => risk).join('; ')}`,
-      remedy: `Once all servers have 0.5.0 or newer, run \`steppe operator scheduler set-config ${lacking.map(([, flag]) => flag).join(' ')}\`.`,
+      remedy: `Run \`steppe operator scheduler set-config ${lacking.map(([, flag]) => flag).join(' ')}\`.`,
     },
   ];
-}
-
-/** A node frees its restart slot itself, so the servers cannot enforce this safeguard alone. */
-function findOldNodes({ region: { scheduler, nodes } }: Facts): readonly Finding[] {
-  if (scheduler === undefined || valueOf(scheduler)?.Safeguards?.HaltRestarts !== true) return [];
-  return (valueOf(nodes) ?? [])
-    .filter(({ Status, Version }) => Status !== 'down' && compareVersionTexts(versionName(Version), '0.5.0-dev') < 0)
-    .map((node) => ({
-      severity: 'info',
-      subject: nodeSubject(node),
-      cause: 'Its version ignores halt_restarts, so a bad secret reaches its allocations in turn',
-      remedy: 'Upgrade it to 0.5.0 or newer.',
-    }));
 }
 
 /** Recommends the safeguards that `steppe init` turns on. It is only advice, so a token need not be able to read them. */
@@ -49,5 +33,5 @@ export const SAFEGUARDS_CHECK: Check = {
     scheduler !== undefined &&
     'value' in scheduler &&
     agents.some(({ settings }) => valueOf(settings)?.isDev === false),
-  judge: (facts) => [...recommend(facts), ...findOldNodes(facts)],
+  judge: recommend,
 };

@@ -9,7 +9,7 @@ const REMEDIES = {
 
 /** Nodes that are `ready` without evidence. */
 export const UNHEARD_CHECK: Check = withRemedies('nodes.unheard', REMEDIES, ({ region }) => {
-  // This shows sooner than an overdue heartbeat, and with servers of earlier releases.
+  // This shows sooner than an overdue heartbeat.
   const unconnected = unconnectedIn(region.agents);
   if (valueOf(region.leader)?.address === '') return [{ subject: '', reason: 'the region has no leader' }];
   return given(region.nodes, (nodes): readonly Diagnosis<keyof typeof REMEDIES>[] =>

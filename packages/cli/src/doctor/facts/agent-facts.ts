@@ -53,7 +53,7 @@ export interface AgentSettings {
   readonly extensions: readonly string[];
   /** Stored data without an extension on this server, such as `table quotas`. */
   readonly orphaned: readonly string[];
-  /** Of its machine. Agents up to 0.5.0 report none. */
+  /** Of its machine. */
   readonly publicAddresses: readonly string[];
   /** Those at which it listens on a port that it could close, and has not. */
   readonly openAddresses: readonly string[];

@@ -2,12 +2,13 @@ import { ConnectionFailed } from '@steppe/api';
 import { connectionOptions, createClient, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
 import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { fetchRunningVersion } from '@steppe/setup/internal';
+import { UNNAMED_VERSION, VERSION_HEADER } from '@steppe/domain/internal';
+import { versionInHealth } from '@steppe/setup/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { readHealth, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
-import { isForbidden, roleOf } from './installations.js';
+import { isForbidden, isFromSetup, roleOf } from './installations.js';
 
 /** The health of the agent of a configuration, or why it cannot be asked although it may run. */
 export type LocalAgent = Fact<readonly CheckResult[] | { readonly silence: string }>;
@@ -37,13 +38,24 @@ const unverified = (config: AgentConfig): Partial<ConnectionOptions> => ({
 });
 
 /** The version that the agent of a configuration runs; `undefined` if it does not tell. */
-export const askLocalVersion = (config: AgentConfig, signal: AbortSignal | undefined): Promise<string | undefined> =>
-  fetchRunningVersion(async (path) => {
+export async function askLocalVersion(
+  paths: readonly string[],
+  config: AgentConfig,
+  signal: AbortSignal | undefined,
+): Promise<string | undefined> {
+  try {
     const transport = new NodeTransport(connectionOptions(unverified(config), {}));
-    const response = await transport.send({ method: 'GET', path, headers: {}, ...(signal && { signal }) });
+    const request = { method: 'GET', path: '/v1/agent/health?stale', headers: {}, ...(signal && { signal }) };
+    const response = await transport.send(request);
     for await (const _ of response.body);
-    return response;
-  });
+    const version = versionInHealth(response.status, response.header(VERSION_HEADER.toLowerCase()));
+    // Nomad names no version either, and may run with a configuration that was written by hand.
+    return version === UNNAMED_VERSION && !paths.every(isFromSetup) ? undefined : version;
+  } catch {
+    // The callers have other ways to say that the agent is silent.
+    return undefined;
+  }
+}
 
 export async function askLocalAgent(config: AgentConfig, deadline: Deadline): Promise<LocalAgent> {
   const client = createClient({ ...unverified(config), retries: 0 }, {});

@@ -93,7 +93,7 @@ export async function collectMachineFacts(
       needsEtcd(config) ? deadline.attempt(() => findEtcdProblem(config, caller)) : undefined,
       deadline.attempt(() => readDataDiskSpace(config)),
       askLocalAgent(config, deadline),
-      deadline.attempt(({ signal }) => askLocalVersion(config, signal)),
+      deadline.attempt(({ signal }) => askLocalVersion(paths, config, signal)),
       deadline.attempt(() => inspectAllocations(config)),
     ]);
     return {

@@ -16,7 +16,7 @@ export class LogPosition {
 
   /**
    * Parameters of the next request. It repeats the last byte, to tell a file that was read to its end from one that was
-   * deleted. Older nodes ignore `file`, and so repeat more.
+   * deleted. Nomad ignores `file`, and so repeats more.
    */
   resume(): { readonly file: number; readonly offset: number } {
     this.#hasSeenFile = false;

@@ -1,24 +1,19 @@
 import type { AddressChanges } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
-import { isSteppeError } from '@steppe/values';
 
 export interface AddressWatchDeps {
-  /** Blocks until the server has news. Rejects with RPC_METHOD_UNKNOWN on servers of earlier releases. */
+  /** Blocks until the server has news. */
   readonly read: (server: string, version: string, signal: AbortSignal) => Promise<AddressChanges>;
   /** The node's current server first. */
   readonly servers: () => readonly string[];
-  /**
-   * Gets the whole list, or `undefined` if all servers are of an earlier release. New nodes wait for their work until it
-   * has resolved.
-   */
-  readonly onChange: (addresses: ReadonlySet<string> | undefined) => Promise<void>;
+  /** Gets the whole list. New nodes wait for their work until it has resolved. */
+  readonly onChange: (addresses: ReadonlySet<string>) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 const RETRY = { baseMs: 500, maxMs: 5_000 };
-const UPGRADE_INTERVAL_MS = 30_000;
 
 /** Follows the addresses of the region's machines. While no server answers, it reports nothing. */
 export class AddressWatch {
@@ -64,12 +59,7 @@ export class AddressWatch {
       await onChange(addresses);
       return 0;
     }
-    if (failures.length === 0 || !failures.every((error) => isSteppeError(error, 'RPC_METHOD_UNKNOWN'))) {
-      logger.debug('no server has sent the addresses of the region', { errors: failures.map(String).join('; ') });
-      throw new Error('no server answers');
-    }
-    this.#version = '';
-    await onChange(undefined);
-    return UPGRADE_INTERVAL_MS;
+    logger.debug('no server has sent the addresses of the region', { errors: failures.map(String).join('; ') });
+    throw new Error('no server answers');
   }
 }

@@ -3,7 +3,6 @@ import type { AssignedAllocation } from '@steppe/domain';
 import { INGRESS_JOB, type AddressChanges } from '@steppe/domain/internal';
 import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, deferCleanup, eventually, RecordingLogger, SimClock } from '@steppe/testing';
-import { SteppeError } from '@steppe/values';
 import { join } from 'node:path';
 import type { FilteredPorts } from './filter-table.js';
 import { PrivatePorts } from './private-ports.js';
@@ -24,7 +23,6 @@ const OWN = allocation('own', '10.0.0.1', 'a');
 
 /** Servers are named after how they answer. */
 function read(server: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
-  if (server === 'earlier') return Promise.reject(new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'unknown'));
   if (server === 'down') return Promise.reject(new Error('refused'));
   const whole = { version: '1', isWhole: true, added: ['10.0.0.9'], removed: [] };
   return abortable(version === '' ? whole : new Promise<never>(() => undefined), signal);
@@ -61,7 +59,7 @@ async function startNode({ servers = ['present'], others = [], hosts = [], ssh =
 }
 
 test('a port is closed before its claim resolves, and opens with its release', async () => {
-  const node = await startNode({ servers: ['down', 'earlier', 'present'] });
+  const node = await startNode({ servers: ['down', 'present'] });
   await node.ports.claim(OWN, FRESH);
   expect(node.table).toEqual({ tcp: [443], udp: [443], admitted: ['10.0.0.9'], except: [] });
   await node.ports.release('own');
@@ -89,19 +87,10 @@ test('the same number stays open on the addresses of others, but nobody opens it
   await eventually(() => expect(node.table?.except?.map(({ address }) => address)).toEqual(['10.0.0.2', '10.0.0.3']));
 });
 
-test('the stored addresses outlast an outage of the servers, but not their downgrade', async () => {
+test('the stored addresses outlast an outage of the servers', async () => {
   const file = join(createTempDirectory(), 'record.json');
   await (await startNode({ file })).ports.claim(OWN, FRESH);
-  const alone = await startNode({ file, servers: ['down', 'earlier'], hosts: ['::'] });
+  const alone = await startNode({ file, servers: ['down'], hosts: ['::'] });
   await alone.ports.claim(OWN, { ...FRESH, isRestored: true });
   expect(alone.table?.admitted).toEqual(['10.0.0.9']);
-  const downgraded = await startNode({ file, servers: ['earlier'] });
-  await downgraded.ports.claim(OWN, { ...FRESH, isRestored: true });
-  await eventually(() => expect([downgraded.ports.lacksAddresses, downgraded.table]).toEqual([true, undefined]));
-});
-
-test('an allocation starts with open ports under servers of 0.5.0', async () => {
-  const node = await startNode({ servers: ['earlier'] });
-  await node.ports.claim(OWN, FRESH);
-  expect([node.ports.lacksAddresses, node.table]).toEqual([true, undefined]);
 });

@@ -41,7 +41,6 @@ export class PrivatePorts {
   readonly #deps: PrivatePortsDeps;
   readonly #watch: AddressWatch;
   readonly #queue = new SerialQueue();
-  readonly #listeners = new Set<() => void>();
   #claims = new Map<string, Claim>();
   #addresses: readonly string[] | undefined;
   /** Resolves when a server has answered, or the addresses have been loaded; `undefined` while none are followed. */
@@ -54,17 +53,6 @@ export class PrivatePorts {
   constructor(deps: PrivatePortsDeps) {
     this.#deps = deps;
     this.#watch = new AddressWatch({ ...deps, onChange: (addresses) => this.#admit(addresses) });
-  }
-
-  /** Whether private ports admit everybody, because no server has sent the addresses. */
-  get lacksAddresses(): boolean {
-    return this.#addresses === undefined;
-  }
-
-  /** @param listener - called after new addresses have been applied, or none */
-  onDidAdmit(listener: () => void): () => void {
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
   }
 
   /** Called before the allocations are restored. */
@@ -159,12 +147,11 @@ export class PrivatePorts {
     return (this.#answered ??= new Deferred<void>());
   }
 
-  async #admit(addresses: ReadonlySet<string> | undefined): Promise<void> {
+  async #admit(addresses: ReadonlySet<string>): Promise<void> {
     const answered = this.#answered;
-    this.#addresses = addresses && [...addresses];
+    this.#addresses = [...addresses];
     await this.#trySync();
     answered?.resolve();
-    for (const listener of this.#listeners) listener();
   }
 
   /** The filter repeats what has failed. */

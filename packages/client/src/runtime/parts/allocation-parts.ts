@@ -1,4 +1,3 @@
-import { SteppeError } from '@steppe/values';
 import type { NodeRegistration } from '@steppe/domain';
 import { collectByKey, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
 import type { NodeNetworks } from '../../alloc/alloc-network.js';
@@ -135,14 +134,10 @@ export function createAllocations(parts: AllocationParts): Allocations {
   return allocations;
 }
 
-/** A link of an extension may lack the query. The tasks then say that their ports are open. */
-const withoutAddresses = (): Promise<never> =>
-  Promise.reject(new SteppeError({ code: 'RPC_METHOD_UNKNOWN' }, 'the link has no addresses'));
-
 function createPrivatePorts(parts: AllocationParts, runners: () => readonly AllocRunner[]): PrivatePorts | undefined {
   const { allocLink, identity, servers, region, storage, clock } = parts;
   if (allocLink === undefined) return undefined;
-  const read = allocLink.addresses ?? withoutAddresses;
+  const read = allocLink.addresses;
   const logger = parts.logger.named('network');
   const privatePorts = new PrivatePorts({
     filter: new PortFilter({ table: privateTableOf(identity.id), refusal: 'drop' }, { clock, logger }),

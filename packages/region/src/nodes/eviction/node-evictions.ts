@@ -65,7 +65,7 @@ export class NodeEvictions {
       const node = tx.get(NODES, id);
       const evaluations =
         node === undefined ? remainingEvaluations(tx, id, context) : evaluationsOfNode(tx, node, context);
-      // A leader of an earlier release may have admitted the node again.
+      // The state may have both the node and its eviction, as a leader before 0.3.0 has left it.
       if (node !== undefined || tx.get(NODE_EVICTIONS, id) === undefined) endAccess(tx, id, context.nowMs);
       revokeUnsharedKeys(tx, id);
       return evaluations;

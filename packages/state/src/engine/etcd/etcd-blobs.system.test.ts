@@ -151,22 +151,6 @@ skipUnless(
     expect(rowsOf(await open('follower'))).toEqual({ a: expect.stringMatching(/^@/), b: '1' });
   });
 
-  test('is refused beside a server of an earlier release, and later keeps such servers out', async () => {
-    const { engine } = await open('leader');
-    const key = etcdKeys(prefix).server('old');
-    await write({ put: { key, value: '{"id":"old","rpcAddress":"old:4647"}' } });
-    await expect(engine.append([put('a', LARGE)])).rejects.toThrow('first upgrade old:4647');
-    await expect(engine.append([put('k'.repeat(1_025))])).rejects.toThrow('first upgrade old:4647');
-    await expect(engine.replace(imageOf(LARGE))).rejects.toThrow('first upgrade old:4647');
-    await engine.append([put('a', 'x'.repeat(1_499_000))]);
-    expect([await fetchValue('format'), (await fetchValue('head'))[0]]).toEqual(['steppe-state 1', '{']);
-    await write({ deleteRange: { key } });
-    await engine.append([put('a', LARGE)]);
-    await engine.append([put('b')]);
-    expect(await fetchValue('format')).toBe('steppe-state 2');
-    await expect(fetchValue('head').then(JSON.parse)).rejects.toThrow('JSON');
-  });
-
   test('can be a restore, which chooses the format anew', async () => {
     const leader = await open('leader');
     await leader.engine.append([put('a', LARGE)]);

@@ -10,7 +10,7 @@ import { RevisionWaiter } from './revision-waiter.js';
 import { EtcdBlobs, type BlobChanges } from './etcd-blobs.js';
 import type { CallOptions, EtcdClient } from './etcd-client.js';
 import { EtcdFollower } from './etcd-follower.js';
-import { formatChange, NEWEST_FORMAT, requireFormat, requireUpgradedServers } from './etcd-format.js';
+import { formatChange, NEWEST_FORMAT, requireFormat } from './etcd-format.js';
 import { EtcdHousekeeping, type EtcdSpaceOptions } from './etcd-housekeeping.js';
 import type { EtcdKeys } from './etcd-keys.js';
 import { isOtherHistory, readState } from './etcd-reader.js';
@@ -173,9 +173,7 @@ export class EtcdEngine implements StateEngine {
   }
 
   /** @returns revision of the last write */
-  async #stage(old: Position, { staged, oversizedBytes }: Omit<WritePlan, 'rows'>): Promise<number> {
-    if (oversizedBytes !== undefined && old.format < NEWEST_FORMAT)
-      await requireUpgradedServers(this.#deps, oversizedBytes);
+  async #stage(old: Position, { staged }: Pick<WritePlan, 'staged'>): Promise<number> {
     let { revision } = old;
     for (const batch of batches(staged)) revision = await this.#writer.stage(old.revision, batch);
     return revision;
