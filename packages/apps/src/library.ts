@@ -1,12 +1,15 @@
 // The public functions that lead to a plan. Their types hide what the states, builds and plans hold, so that it can change.
 import type { ApiClient, App } from '@steppe/api';
+import { unlessMissing } from '@steppe/api/internal';
 import { checkOptions } from '@steppe/values/internal';
 import { resolve } from 'node:path';
 import { readPackage } from '#workstation';
 import { own, SESSION_OPTIONS, sessionOf } from './arguments.js';
 import { requireName, requireOneNamespace } from './choice/app-name.js';
 import { chooseApp } from './choice/choose-app.js';
+import { appError } from './errors.js';
 import type { AppEvent } from './events.js';
+import { readIngress } from './ingress/ingress-status.js';
 import { planAppChange } from './plan/plan-change.js';
 import type { ChangeOf, Plan } from './plan/plan.js';
 import { buildProject } from './project/build-project.js';
@@ -47,8 +50,16 @@ export interface BuildOptions {
 /** Reads an app of the client's namespace. */
 export const readApp = async (client: ApiClient, name: string): Promise<AppSnapshot> => {
   requireOneNamespace(client.namespace, TERMS.program);
-  return readAppState(client, { name: requireName(name, TERMS.program), caller: 'program' });
+  const wanted = { name: requireName(name, TERMS.program), caller: 'program' } as const;
+  await requireSupportedServers(client);
+  return readAppState(client, wanted);
 };
+
+/** Any token may ask for the status of the ingress, which has had `RequestLog` since 0.6.0. @throws APP_REFUSED */
+async function requireSupportedServers(client: ApiClient): Promise<void> {
+  if ((await unlessMissing(readIngress(client, { namespace: client.namespace })))?.RequestLog !== undefined) return;
+  throw appError('APP_REFUSED', 'The servers do not run Steppe 0.6.0 or later. Upgrade them to 0.6.0 first.');
+}
 
 /** Runs the build scripts of a project, and lists its files. It writes nothing to the region. */
 export async function buildApp(client: ApiClient, app: AppSnapshot, options: BuildOptions): Promise<Build> {

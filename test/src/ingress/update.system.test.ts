@@ -51,12 +51,4 @@ skipUnless(
     expect([await cluster.visit('www'), await cluster.visit('new'), await read()]).toEqual(['one', 'two', before]);
     expect(await cluster.steppe('doctor || true')).not.toContain('jobs.domains');
   });
-
-  test('still take deployments of the old command line', async () => {
-    expect(
-      await cluster.during('shop', () =>
-        cluster.deploy('shop', 'two', domainsOf('shop'), `${OLD} deploy`).then(() => cluster.untilVisit('shop', 'two')),
-      ),
-    ).toEqual(['one', 'two']);
-  });
 });

@@ -106,6 +106,22 @@ for (const release of replayed(APP_RELEASES)) {
       expect(await region.steppe('app run -name=shop -- printenv WORD')).toContain('first');
     });
 
+    test('a deployment keeps the volume, and is refused until a build that has had all values chooses some', async () => {
+      const project = region.path('shop');
+      const { steppe, ...manifest } = JSON.parse(region.read('shop/package.json')) as { steppe: object };
+      const deploy = (settings: object): Promise<string> => {
+        const built = { ...steppe, build: 'echo "built with $WORD."', ...settings };
+        writeFileSync(join(project, 'package.json'), JSON.stringify({ ...manifest, steppe: built }));
+        return region.steppe('deploy', project);
+      };
+      if (!isSince(release, '0cb9f4b0')) {
+        expect(await region.steppe('upgrade -check')).toMatch(/default\/shop[^]*"buildEnv"/);
+        await expect(deploy({})).rejects.toThrow('The build would no longer get WORD.');
+      }
+      await deploy({ buildEnv: ['WORD'] });
+      await expectPage('first\nmigrated\nreported first\nmigrated\n');
+    });
+
     test('the ingress is enabled with its earlier settings', async () => {
       await region.steppe('ingress enable -detach');
       expect(await region.request('/v1/job/steppe-ingress?namespace=steppe-ingress')).toMatchObject({

@@ -5,25 +5,27 @@ import { checkOptions } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
 import { own, SESSION_OPTIONS, sessionOf } from '../arguments.js';
+import { encodeSpec } from '../earlier/stored-spec.js';
 import { appError } from '../errors.js';
 import type { AppEvent, Session } from '../events.js';
-import { judgeTakeover, requireFreeDomains } from '../ingress/domain-check.js';
+import { judgeRoute, judgeTakeover } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { withSource } from '../jobs/job-source.js';
 import { kindOf } from '../plan/describe-changes.js';
 import type { FullPlan, Plan, ReleaseAction } from '../plan/plan.js';
 import { releaseOf } from '../plan/spec-of-build.js';
 import type { ProjectBuild } from '../project/project-build.js';
+import { readRecord, updateRecord } from '../record/app-record.js';
 import { changedError, type AppState } from '../record/app-state.js';
-import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { sendHelper } from '../uploads/helper-files.js';
 import { ensureVolumes } from '../volumes/app-volumes.js';
+import { awaitCronTasks } from './await-cron-tasks.js';
 import { awaitEnd, awaitRollout } from './await-rollout.js';
 import { compileModules } from './compile-modules.js';
-import type { Outcome, Rollout } from './outcome.js';
+import type { Outcome } from './outcome.js';
 import { planAgain } from './plan-again.js';
-import { planJob, registerJob, requireRoom } from './register-job.js';
+import { planJob, registerJob, requireRoom, submitting } from './register-job.js';
 import { runReleaseStep, stepJobsOf } from './release-step.js';
 import { storeInitialValues, storeValues } from './stored-env.js';
 
@@ -90,9 +92,10 @@ export async function checkPlan({ client, report }: Session, { app, action }: Fu
   if (action.type !== 'release') return;
   const { domains, settings } = action.spec;
   const warn = messagesTo(report, 'warning');
-  await serversOf(app).checkDomains(client, app, action);
+  // The servers refuse a plan with the domain of another app.
+  if (domains.some((domain) => app.spec?.domains.includes(domain) !== true)) await planJob(client, action.job);
   if (action.build !== undefined || !isDeepStrictEqual(domains, app.spec?.domains))
-    await requireFreeDomains(client, { ...app, domains, sticky: settings.sticky }, warn);
+    (await judgeRoute(client, { ...app, domains, sticky: settings.sticky })).forEach(warn);
   (await judgeTakeover(client, app, action.spec)).forEach(warn);
 }
 
@@ -118,16 +121,15 @@ async function completeRelease(session: Session, app: AppState, action: ReleaseA
 
 async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> {
   const { app, action, remark = '' } = plan;
-  const { client, report, signal, author = '' } = session;
-  const servers = serversOf(app);
-  const settle = async (rollout: Rollout): Promise<Outcome> => {
-    await servers.settleCronTasks(session, plan, rollout);
-    return rollout.outcome;
+  const { client, report, signal } = session;
+  const settle = async (outcome: Outcome): Promise<Outcome> => {
+    await awaitCronTasks(session, plan, outcome);
+    return outcome;
   };
   let written: JobRegisterResponse;
   switch (action.type) {
     case 'none':
-      return settle({ outcome: { status: 'stored', message: remark } });
+      return settle({ status: 'stored', message: remark });
     case 'initial-values':
       await storeInitialValues(client, app, action);
       return { status: 'stored', message: remark };
@@ -144,22 +146,40 @@ async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> 
       if (failure !== undefined) return failure;
       await requireSameInitialValues(client, app);
       signal?.throwIfAborted();
-      const content = action.build === undefined ? { Job: action.job } : withSource(action.job);
-      written = await servers.submitRelease(client, app, { action, content, cronJobs, author });
+      written = await submitRelease(session, app, action, cronJobs);
     }
   }
   report({ type: 'submitted', evaluationId: written.EvalID, warnings: written.Warnings });
   return settle(await follow(session, plan, written));
 }
 
+function submitRelease(
+  { client, author = '' }: Applying,
+  app: AppState,
+  { spec, job, kind, revertOf, build }: ReleaseAction,
+  cronJobs: readonly BatchJob[],
+): Promise<JobRegisterResponse> {
+  const release = {
+    ...(build === undefined ? { Job: job } : withSource(job)),
+    Kind: kind,
+    Author: author,
+    Commit: build?.commit ?? '',
+    ...(revertOf !== undefined && { RevertOf: revertOf }),
+    JobModifyIndex: app.job?.JobModifyIndex ?? 0,
+    CronJobs: cronJobs.map((each) => each.job),
+    Spec: encodeSpec(spec, job),
+  };
+  return submitting(client.put('/v1/steppe/app/{name}/releases', { name: app.name }, release), app.caller);
+}
+
 /** They are not part of a job, so its index does not protect them. @throws APP_CHANGED */
 async function requireSameInitialValues(client: ApiClient, app: AppState): Promise<void> {
-  const record = app.job === undefined ? await serversOf(app).readRecord(client, app) : undefined;
+  const record = app.job === undefined ? await readRecord(client, app) : undefined;
   if (record?.Releases.length === 0 && !isDeepStrictEqual(record.InitialValues, app.record.InitialValues))
     throw changedError(app, 'it has other values');
 }
 
-async function follow(session: Applying, { app, action }: FullPlan, written: JobRegisterResponse): Promise<Rollout> {
+async function follow(session: Applying, { app, action }: FullPlan, written: JobRegisterResponse): Promise<Outcome> {
   const job = await readVersion(session.client, app.name, written);
   const { Version: version } = job;
   if (job.Stop) {
@@ -167,14 +187,13 @@ async function follow(session: Applying, { app, action }: FullPlan, written: Job
     const subject = action.type === 'release' && action.kind === 'values' ? 'values' : 'change';
     const next =
       action.type === 'stop' ? '`steppe app start` starts it again.' : `It gets the ${subject} when it starts again.`;
-    return { outcome: { status: 'stored', version, message: `The app is stopped. ${next}` } };
+    return { status: 'stored', version, message: `The app is stopped. ${next}` };
   }
-  if (session.detach === true)
-    return { outcome: { status: 'pending', version, message: `Version ${version} is submitted.` } };
-  const rollout = await awaitRollout(session, app, job, written.EvalID);
+  if (session.detach === true) return { status: 'pending', version, message: `Version ${version} is submitted.` };
+  const outcome = await awaitRollout(session, app, job, written.EvalID);
   // The number of this version is that of no release.
-  if (rollout.outcome.status !== 'deployed' || action.type === 'release') return rollout;
-  return { outcome: { ...rollout.outcome, message: 'The change is rolled out.' } };
+  if (outcome.status !== 'deployed' || action.type === 'release') return outcome;
+  return { ...outcome, message: 'The change is rolled out.' };
 }
 
 /** Sends what the jobs of a release need. @returns its cron jobs */
@@ -191,7 +210,7 @@ async function prepareRelease(session: Session, app: AppState, action: ReleaseAc
     });
   }
   // The record lets `app destroy` find the values of a first deployment that gets no further.
-  if (app.job === undefined) await serversOf(app).updateRecord(client, app, {});
+  if (app.job === undefined) await updateRecord(client, app, {});
   await storeValues(client, app, action, [...stepJobsOf(action), ...cronJobs]);
   return cronJobs;
 }

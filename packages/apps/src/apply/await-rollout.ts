@@ -15,31 +15,30 @@ import { changedValues, currentKeys } from '../record/stored-values.js';
 import { hasPrivatePort, judgePrivatePort } from '../status/private-port.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
-import type { Outcome, Rollout } from './outcome.js';
+import type { Outcome } from './outcome.js';
 
 const UNDER_WAY = new Set(['initializing', 'pending', 'running']);
 /** An instance that takes longer to end is only finishing its requests, or is cut off. */
 const REPLACED_WAIT_MS = 10_000;
 
 /** Follows a version of an app's service, and the revert that its failure causes. */
-export async function awaitRollout(session: Session, app: AppState, job: Job, evaluationId: string): Promise<Rollout> {
+export async function awaitRollout(session: Session, app: AppState, job: Job, evaluationId: string): Promise<Outcome> {
   const { ID: name, Version: version } = job;
   const warn = messagesTo(session.report, 'warning');
   const evaluation = evaluationId === '' ? undefined : await awaitEvaluation(session, evaluationId);
   const problem = evaluation && placementProblem(evaluation);
   if (problem !== undefined && !evaluation?.DeploymentID)
-    return { outcome: { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` } };
+    return { status: 'unplaced', version, message: `Version ${version} is not fully placed:\n${problem}` };
   if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
   judgeHelper(job).forEach(warn);
   if (revert !== undefined) judgeRevert(app, revert).forEach(warn);
-  if (own !== undefined && own.Status !== 'successful')
-    return { outcome: await readFailure(session.client, job, own, revert), isReverted: revert !== undefined };
+  if (own !== undefined && own.Status !== 'successful') return readFailure(session.client, job, own, revert);
   // The scheduler skips a version that another has replaced before its turn.
   if (own === undefined && (await readJob(session.client, name))?.Version !== version)
-    return { outcome: { status: 'cancelled', version, message: `Another change has replaced version ${version}.` } };
-  return { outcome: await readSuccess(session, app, job) };
+    return { status: 'cancelled', version, message: `Another change has replaced version ${version}.` };
+  return readSuccess(session, app, job);
 }
 
 interface Revert {

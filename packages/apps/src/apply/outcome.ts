@@ -21,9 +21,3 @@ export interface Outcome {
   /** The allocation of a pre-deploy step that could not start. */
   readonly allocation?: AllocationListStub;
 }
-
-export interface Rollout {
-  readonly outcome: Outcome;
-  /** Whether it has failed, and the servers have gone back to an earlier version. */
-  readonly isReverted?: boolean;
-}

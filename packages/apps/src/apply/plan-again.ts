@@ -7,12 +7,12 @@ import { readAppState } from '../record/read-app.js';
 
 /**
  * Plans a deployment for the app as it is now, after another change has come first.
- * @returns `undefined` for other changes, and on servers that record neither commits nor edits
+ * @returns `undefined` for other changes
  * @throws APP_CHANGED if it would undo that change
  */
 export async function planAgain(session: Session, plan: FullPlan): Promise<FullPlan | undefined> {
   const { app: before, action } = plan;
-  if (action.type !== 'release' || action.build === undefined || before.servers !== 'present') return undefined;
+  if (action.type !== 'release' || action.build === undefined) return undefined;
   const now = await readAppState(session.client, before);
   const obstacle = findObstacle(before, now);
   if (obstacle !== undefined) throw changedError(now, obstacle);

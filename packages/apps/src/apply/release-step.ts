@@ -10,9 +10,9 @@ import { APP_TASK } from '../jobs/app-runtime.js';
 import { releaseJob, type BatchJob } from '../jobs/batch-jobs.js';
 import type { ReleaseAction } from '../plan/plan.js';
 import { needsStep, stepDigest, stepLine } from '../plan/step-identity.js';
+import { readRecord } from '../record/app-record.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
@@ -46,7 +46,7 @@ export async function runReleaseStep(
   const [line, id] = [stepLine(build), stepId(app.name)];
   if (line === '') return undefined;
   // Its volumes may be new.
-  const record = await serversOf(app).readRecord(client, app);
+  const record = await readRecord(client, app);
   const digest = stepDigest(line, runtime, record?.Volumes ?? []);
   for (let hasWaited = false; ; ) {
     const job = await readPart(client, id);

@@ -15,6 +15,4 @@ export interface AppChoice {
   readonly claimedTarget: string | undefined;
   /** The usual namespace, if `package.json` overrides it. */
   readonly ignoredNamespace: string | undefined;
-  /** Describes what `package.json` has under `steppe` besides settings. */
-  readonly ownData: string | undefined;
 }

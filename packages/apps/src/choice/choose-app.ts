@@ -1,17 +1,11 @@
 import { messagesTo, type Package } from '#workstation';
-import { judgeOwnData } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
-import {
-  readPackageSettings,
-  settingsProblem,
-  withoutOwnData,
-  type PackageSettings,
-} from '../project/package-settings.js';
+import { readPackageSettings, type PackageSettings } from '../project/package-settings.js';
 import { requireNoOtherJob, type AppState } from '../record/app-state.js';
 import { readAppState } from '../record/read-app.js';
 import { checkSettings } from '../record/settings.js';
-import { TERMS, type Caller } from '../terms.js';
+import { TERMS, type Caller, type Terms } from '../terms.js';
 import type { AppChoice } from './app-choice.js';
 import { requireName, requireOneNamespace } from './app-name.js';
 import { checkTarget, placeOf, requireTarget } from './target-places.js';
@@ -32,11 +26,8 @@ export interface AppRequest {
 
 /** @throws APP_PROJECT_INVALID, APP_SETTING_INVALID */
 export function chooseApp(request: AppRequest, report: Report): AppChoice {
-  const { caller, project: written, target, usual, overrides } = request;
+  const { caller, project, target, usual, overrides } = request;
   const [terms, warn] = [TERMS[caller], messagesTo(report, 'warning')];
-  // Only commands existed in 0.3.0, and a program may not listen for warnings.
-  const isLenient = caller === 'command' && target === undefined;
-  const project = written !== undefined && isLenient ? withoutOwnData(written) : written;
   const own = project === undefined ? {} : readPackageSettings(project, target);
   const name = request.name ?? (project && placeOf(project, target).name);
   if (name === undefined)
@@ -60,8 +51,11 @@ export function chooseApp(request: AppRequest, report: Report): AppChoice {
   requireName(name, terms);
   const claimedTarget = project && checkTarget(project, { target, name, namespace: chosen }, terms, warn);
   const settings = { ...own, ...overrides };
-  if (overrides !== undefined)
-    checkSettings(settings, (key) => (key in overrides ? terms : TERMS.program).setting(key));
+  if (overrides !== undefined) {
+    const nameOf: Terms['setting'] = (key) => (key in overrides ? terms : TERMS.program).setting(key);
+    checkSettings(settings, nameOf);
+    if (settings.legacy === false) warn(`${nameOf('legacy')} has no effect, so remove it`);
+  }
   return {
     caller,
     name,
@@ -70,19 +64,16 @@ export function chooseApp(request: AppRequest, report: Report): AppChoice {
     scope: { ...(usual.region !== '' && { region: usual.region }), ...(namespace !== '' && { namespace }) },
     claimedTarget,
     ignoredNamespace,
-    ownData: written && settingsProblem(written),
   };
 }
 
 /** The namespace that a project names for itself. */
-export const namespaceOf = (project: Package): string | undefined =>
-  placeOf(withoutOwnData(project), undefined).namespace;
+export const namespaceOf = (project: Package): string | undefined => placeOf(project, undefined).namespace;
 
 /** Reads the app for anything but a build. It may not have been deployed. @throws APP_REFUSED if it is not the one that is meant */
-export async function readChosenApp({ client, report }: Session, choice: AppChoice): Promise<AppState> {
+export async function readChosenApp({ client }: Session, choice: AppChoice): Promise<AppState> {
   const app = await readAppState(client, choice);
   requireNoOtherJob(app);
-  judgeOwnData(choice.ownData, app.spec?.rules).forEach(messagesTo(report, 'warning'));
   if (app.spec !== undefined) requireTarget(choice, app.spec);
   return app;
 }

@@ -1,7 +1,7 @@
 // Keeps the settings of a target away from the other deployments of its project.
 import type { Package } from '#workstation';
 import { appError } from '../errors.js';
-import { readPackageSettings, targetsOf, withoutOwnData } from '../project/package-settings.js';
+import { readPackageSettings, targetsOf } from '../project/package-settings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import { TERMS, type Terms } from '../terms.js';
 import type { AppChoice } from './app-choice.js';
@@ -64,8 +64,7 @@ export function requireTarget({ name, claimedTarget, caller }: AppChoice, spec: 
 }
 
 /** Whether a word is the name of a target, or the app or namespace that sets one apart from the project. */
-export function namesTarget(written: Package, word: string): boolean {
-  const project = withoutOwnData(written);
+export function namesTarget(project: Package, word: string): boolean {
   const { name, namespace } = placeOf(project, undefined);
   return targetsOf(project)
     .map((target) => placeOf(project, target))

@@ -9,7 +9,6 @@ import type { AppSpec, Process } from '../record/app-spec.js';
 import { taskOf } from '../record/deployed-job.js';
 import { rightsOf } from '../record/job-rights.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
-import { rulesInMark } from './build-rules.js';
 
 const SHARED_ENV = /^(?:NODE_ENV|HOME|PATH|STEPPE_APP_LINKS|npm_package_\w+)$/;
 const NS_PER_MS = 1e6;
@@ -34,7 +33,6 @@ export function specOfJob(job: Job): AppSpec {
     format: 1,
     runtime: {
       ...rightsOf(job),
-      knowsRun: processes[0]?.run !== undefined,
       platform: kernel === undefined || arch === undefined ? undefined : `${kernel}/${arch}`,
       libc,
       abi,
@@ -65,7 +63,6 @@ export function specOfJob(job: Job): AppSpec {
     nodeSetting: meta[APP_META.node],
     target: meta[APP_META.target],
     framework: meta[APP_META.framework],
-    rules: rulesInMark(meta),
   };
 }
 

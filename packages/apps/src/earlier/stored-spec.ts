@@ -1,23 +1,17 @@
-// The command lines of all releases read the stored specification, so it names the oldest rules as they expect.
-import { BUILD_RULES } from '@steppe/domain/apps/internal';
-import { tryDecodeValue } from '@steppe/domain/decoding/internal';
-import * as v from 'valibot';
-import { APP_SPEC, type AppSpec } from '../record/app-spec.js';
+// The stored form of a specification. The command line of 0.6.0 requires `knowsRun` and `isLegacy`, and builds by `rules`.
+import type { JobInput } from '@steppe/api';
+import { BUILD_RULES, buildRulesOf } from '@steppe/domain/apps/internal';
+import type { AppSpec } from '../record/app-spec.js';
 import { splitTimeouts } from './later-settings.js';
 
-const STORED_SPEC = v.object({ ...APP_SPEC.entries, isLegacy: v.boolean(), rules: v.optional(v.number()) });
-
-export const encodeSpec = ({ rules, ...spec }: AppSpec): v.InferOutput<typeof STORED_SPEC> => ({
-  ...spec,
-  cron: splitTimeouts(spec.cron).cron,
-  isLegacy: rules === BUILD_RULES.legacy,
-  ...(rules > BUILD_RULES.earlier && { rules }),
-});
-
-/** `undefined` if the value is no specification. */
-export function decodeSpec(value: unknown): AppSpec | undefined {
-  const stored = tryDecodeValue(STORED_SPEC, value);
-  if (stored === undefined) return undefined;
-  const { isLegacy, rules = BUILD_RULES.earlier, ...spec } = stored;
-  return { ...spec, rules: isLegacy ? BUILD_RULES.legacy : Math.max(rules, BUILD_RULES.earlier) };
+/** @param job - that of the release. After a revert or a change of values, it can have the mark of earlier rules */
+export function encodeSpec(spec: AppSpec, job: JobInput): Readonly<Record<string, unknown>> {
+  const rules = buildRulesOf(job.Meta);
+  return {
+    ...spec,
+    runtime: { ...spec.runtime, knowsRun: spec.settings.run !== undefined },
+    cron: splitTimeouts(spec.cron).cron,
+    isLegacy: rules === BUILD_RULES.legacy,
+    ...(rules > BUILD_RULES.earlier && { rules }),
+  };
 }

@@ -8,18 +8,17 @@ import { IMMUTABLE, sendFile } from './send-file.js';
 const OPTIONS = {
   assets: { type: 'string' },
   'all-pages': { type: 'boolean' },
-  'all-links': { type: 'boolean' },
 } as const;
 
 /**
  * Serves a directory on `PORT`.
- * @param args - `--assets` with the path of the hashed files, `--all-pages` and `--all-links`
+ * @param args - `--assets` with the path of the hashed files, and `--all-pages`
  * @param volumes - the mounts to which links may lead
  */
 export function serveSite(directory: string, args: readonly string[], volumes: readonly string[]): void {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });
-  const { assets, 'all-pages': hasAllPages = false, 'all-links': followsAll = false } = values;
-  const files = listPublicFiles(directory, followsAll ? ['/'] : [realpathSync(directory), ...volumes]);
+  const { assets, 'all-pages': hasAllPages = false } = values;
+  const files = listPublicFiles(directory, [realpathSync(directory), ...volumes]);
   const has = (name: string): boolean => files.has(`/${name}`);
   const notFound = has('404.html') ? readFileSync(join(directory, '404.html')) : undefined;
   // By a common convention, a site with a page for errors is no single-page app, unless it also has 200.html.

@@ -326,7 +326,6 @@ test.each<[Strings, string[], number, string]>([
   [{ '404.html': 'lost' }, [], 404, 'lost'],
   [{ '404.html': 'lost', '200.html': 'app' }, [], 200, 'app'],
   [{ '404.html': '-> ../key' }, ['--all-pages'], 404, 'Not found'],
-  [{ page: '-> ../key' }, ['--all-links'], 200, 'sesame'],
   [{}, ['--all-pages'], 404, 'Not found'],
 ])('an unknown page of a site with %j and %j gets %i', async (files, flags, status, body) => {
   const { ask } = await start([...SITE, ...flags], below('app/dist', { 'index.html': '', ...files }));

@@ -1,31 +1,16 @@
-import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type IngressStatus } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { appError } from '../errors.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { rightsOf } from '../record/job-rights.js';
 import { INGRESS } from './ingress-settings.js';
-import { readIngress, type IngressView } from './ingress-status.js';
+import { readIngress } from './ingress-status.js';
 import type { Route } from './routes.js';
 
-/** Warns if nothing will serve the domains. Where the servers do not, it refuses one that the token sees in another app. */
-export async function requireFreeDomains(client: ApiClient, route: Route, warn: (text: string) => void): Promise<void> {
-  const { namespace, name, domains } = route;
-  if (domains.length === 0) return route.sticky === true ? warn('"sticky" has no effect without a domain') : undefined;
-  const ingress = await readIngress(client, { namespace });
-  const { Namespaces = [], unchecked } = ingress;
-  // A namespace that the ingress leaves out must not block a domain.
-  const taken = unchecked
-    .filter(({ Name }) => domains.includes(Name))
-    .find(({ Namespace, App }) =>
-      Namespace === namespace ? App !== name : Namespaces.length === 0 || Namespaces.includes(Namespace),
-    );
-  if (taken !== undefined)
-    throw appError(
-      'APP_REFUSED',
-      `The domain ${taken.Name} belongs to the app "${taken.App}" in the namespace "${taken.Namespace}". Remove it there first.`,
-    );
-  for (const text of ingressWarnings(ingress, route)) warn(text);
+/** Warnings if nothing will serve the domains of an app. */
+export async function judgeRoute(client: ApiClient, route: Route): Promise<readonly string[]> {
+  if (route.domains.length === 0) return route.sticky === true ? ['"sticky" has no effect without a domain'] : [];
+  return ingressWarnings(await readIngress(client, { namespace: route.namespace }), route);
 }
 
 /** Names the values that an app lacks, although the app whose domain it takes over has them. The token may not see that app. */
@@ -69,10 +54,10 @@ const unlessRefused = <T>(request: Promise<T>): Promise<T | undefined> =>
 
 /** Why domains of an app do not reach it. */
 export function ingressWarnings(
-  { Namespaces, Address, Domains }: IngressView,
+  { Namespaces, Address, Domains }: IngressStatus,
   { namespace, name, domains }: Route,
 ): readonly string[] {
-  if (Namespaces === undefined || domains.length === 0) return [];
+  if (domains.length === 0) return [];
   if (!Namespaces.includes(namespace))
     return [
       `no ingress serves the domains of this namespace; \`steppe ingress enable -namespace=${shellWord(namespace)}\` changes that`,
@@ -86,5 +71,5 @@ export function ingressWarnings(
   ).map((each) => `the domain ${each.Name} belongs to another app; \`${allowCommand(each)}\` gives it to this one`);
 }
 
-export const allowCommand = ({ Name, Namespace, App }: IngressView['Domains'][number]): string =>
+export const allowCommand = ({ Name, Namespace, App }: IngressStatus['Domains'][number]): string =>
   `steppe ingress allow -namespace=${shellWord(Namespace)} -app=${shellWord(App)} ${shellWord(Name)}`;

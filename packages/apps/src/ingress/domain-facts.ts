@@ -1,14 +1,14 @@
 // What `steppe doctor` finds out about the ingress, as far as its token and its time allow.
-import type { ApiClient } from '@steppe/api';
+import type { ApiClient, IngressStatus } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { readBody } from '@steppe/runtime/http/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { authorityOf, chooseCertificates, listCertificates, type Validity } from './certificates.js';
-import { CONTROLLER_TASK, ISSUER_TASK, PROXY_TASK } from './ingress-job.js';
-import { hasIssuerTask, INGRESS, INGRESS_JOB, ingressSettingsOf } from './ingress-settings.js';
-import { readIngress, type IngressView } from './ingress-status.js';
+import { CONTROLLER_TASK, PROXY_TASK } from './ingress-job.js';
+import { INGRESS, INGRESS_JOB, ingressSettingsOf } from './ingress-settings.js';
+import { readIngress } from './ingress-status.js';
 import { askCertificate, isOrderWaiting } from './presented-certificate.js';
 import { replacementFor, versionIn } from './traefik-release.js';
 import { askRunningTraefik, installAdvice } from './traefik-update.js';
@@ -38,13 +38,11 @@ interface CertificateFacts {
   readonly isWaiting?: boolean;
 }
 
-export interface DomainFacts extends IngressView {
+export interface DomainFacts extends IngressStatus {
   /** By the domains that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
   /** Of a running ingress. */
   readonly traefik?: Fact<TraefikFacts> | undefined;
-  /** The task that orders certificates. */
-  readonly issuer?: string;
 }
 
 const AT_ONCE = 8;
@@ -56,7 +54,7 @@ const FAILURE = v.object({ error: v.string() });
 export async function collectDomainFacts(client: ApiClient, deadline: Deadline): Promise<DomainFacts | undefined> {
   const ingress = valueOf(await deadline.attempt((options) => readIngress(client, options)));
   if (ingress === undefined) return undefined;
-  const { Address, Domains, Namespaces = [], HasController } = ingress;
+  const { Address, Domains, Namespaces, HasController } = ingress;
   const domains = Domains.filter(({ Namespace }) => Address !== '' && Namespaces.includes(Namespace)).map(
     ({ Name }) => Name,
   );
@@ -65,7 +63,7 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   if (domains.length === 0) return { ...ingress, certificates: {}, traefik: await traefik };
   const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
   const settings = ingressSettingsOf(valueOf(job));
-  const issuer = !HasController ? PROXY_TASK : settings && hasIssuerTask(settings) ? ISSUER_TASK : CONTROLLER_TASK;
+  const issuer = HasController ? CONTROLLER_TASK : PROXY_TASK;
   const log = deadline.attempt((options) => readLog(client, issuer, options));
   const sources = deadline.attempt(async () => {
     if (settings === undefined) return undefined;
@@ -81,7 +79,7 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   const entries = await mapLimit(domains, AT_ONCE, async (domain): Promise<[string, CertificateFacts]> => {
     const validity = await deadline.attempt(({ signal }) => askCertificate(Address, domain, signal));
     const lines = valueOf(await log) ?? [];
-    const found = issuer === CONTROLLER_TASK ? errorOfController(lines, domain) : errorOfTraefik(lines, domain);
+    const found = HasController ? errorOfController(lines, domain) : errorOfTraefik(lines, domain);
     const error = found && oneLine(found.slice(0, MAX_ERROR_LENGTH));
     const isWaiting =
       valueOf(validity) === null &&
@@ -93,14 +91,12 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
       { validity, error, isWaiting, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' },
     ];
   });
-  return { ...ingress, certificates: Object.fromEntries(entries), traefik: await traefik, issuer };
+  return { ...ingress, certificates: Object.fromEntries(entries), traefik: await traefik };
 }
 
 /** Makes the ingress order its certificates again. */
-export function reorderCommand({ HasController, issuer }: DomainFacts): string {
-  const tasks = HasController ? [CONTROLLER_TASK, ...(issuer === ISSUER_TASK ? [ISSUER_TASK] : [])] : [];
-  return `steppe job restart -yes -namespace=${INGRESS}${tasks.map((task) => ` -task=${task}`).join('')} ${INGRESS}`;
-}
+export const reorderCommand = ({ HasController }: DomainFacts): string =>
+  `steppe job restart -yes -namespace=${INGRESS}${HasController ? ` -task=${CONTROLLER_TASK}` : ''} ${INGRESS}`;
 
 function errorOfTraefik(lines: readonly string[], domain: string): string | undefined {
   const line = lines.findLast(

@@ -1,17 +1,16 @@
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { registerJob } from '../apply/register-job.js';
 import { ensureNamespace, hasNamespace, hasSandbox } from '../built-in/built-in-job.js';
-import { listProgram, sendProgram } from '../built-in/program-files.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { listController, uploadController } from './controller-files.js';
 import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import { DEFAULT_MEMORY, hasIssuerTask, INGRESS, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
+import { DEFAULT_MEMORY, INGRESS, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
 import { deleteSpareVolumes, ensureVolume, takeOverStorage } from './ingress-volume.js';
 import { runIngress } from './run-ingress.js';
 import {
@@ -50,7 +49,7 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   await awaitStopped(session, node.ID);
   const situation = { ...survey, running: stored.job && (await findRunning(client)) };
   const settings = await chooseTraefik(session, situation, { ...wanted, controller }, request);
-  if (settings.requestLog === true) await requireRequestLog(session, settings);
+  if (settings.requestLog === true) requireRequestLog(session, settings);
   if (controller !== undefined) await keepAccount(session, situation);
   if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
     const message =
@@ -86,16 +85,14 @@ async function sendController(
     const message = `the ingress has no controller, so it routes by tags alone, also to unhealthy instances: ${cause}`;
     report({ type: 'warning', message });
   };
-  if ((await unlessMissing(client.get('/v1/steppe/ingress', {}))) === undefined)
-    return without('the servers need an upgrade');
   if (!hasSandbox(node)) return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
   let files;
   try {
-    files = listProgram({ packageName: '@steppe/apps', name: 'ingress-controller', from: import.meta.url });
+    files = listController();
   } catch (error) {
-    return earlier?.controller ?? without(errorMessage(error));
+    return earlier?.controller?.isIssuer === true ? earlier.controller : without(errorMessage(error));
   }
-  return { ...(await sendProgram(client, files, 'controller')), isIssuer: true };
+  return uploadController(client, files);
 }
 
 /** Tries a Traefik that would replace a running one or is asked to log requests, and records its version. */
@@ -114,12 +111,11 @@ async function chooseTraefik(
 }
 
 /** @throws APP_REFUSED if the ingress cannot log requests */
-async function requireRequestLog({ client, report }: Session, settings: IngressSettings): Promise<void> {
+function requireRequestLog({ report }: Session, settings: IngressSettings): void {
   const { controller, version } = settings;
   const refuse = (cause: string): Error => appError('APP_REFUSED', `-request-log needs ${cause}.`);
   if (controller === undefined) throw refuse('the controller of the ingress');
   if (version !== undefined && isOlder(version, '3.6.0')) throw refuse(`Traefik 3.6 or later, and not ${version}`);
-  if ((await client.get('/v1/steppe/ingress', {})).RequestLog === undefined) throw refuse('an upgrade of the servers');
   if (version === undefined || !isOlder(version, ENCODES_ALL_REQUESTS)) return;
   const fault = `with Traefik ${version}, a visitor can make the request log lose lines of all apps, with a host or method that is not UTF-8`;
   report({ type: 'warning', message: `${fault}. ${installAdvice(settings, SAFE_TRAEFIK[0])}` });
@@ -128,7 +124,7 @@ async function requireRequestLog({ client, report }: Session, settings: IngressS
 /** A controller continues with the ACME account of a Traefik whose file it could not read. */
 async function keepAccount(session: Session, { earlier, running, isMove }: Situation): Promise<void> {
   if (earlier === undefined || running === undefined) return;
-  if (earlier.controller === undefined || (isMove && hasIssuerTask(earlier)))
+  if (earlier.controller === undefined || (isMove && earlier.controller.isIssuer !== true))
     await takeOverStorage(session, running.ID, earlier);
 }
 

@@ -2,6 +2,7 @@
 import type { Job } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { appError } from '../errors.js';
+import { listController, uploadController } from './controller-files.js';
 import type { IngressSession } from './ingress-session.js';
 import { ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
 import { runIngress, stopIngress } from './run-ingress.js';
@@ -63,5 +64,10 @@ async function changeAccess(
     autoRevert: true,
     hasCanary: false,
   };
-  await runIngress(session, job, { ...settings, ...changes }, placement);
+  let { controller } = settings;
+  if (controller !== undefined && controller.isIssuer !== true) {
+    session.report({ type: 'warning', message: 'the ingress restarts, because its controller is that of 0.5.0' });
+    controller = await uploadController(session.client, listController());
+  }
+  await runIngress(session, job, { ...settings, ...changes, controller }, placement);
 }

@@ -5,12 +5,11 @@ import type { ShippedProgram } from '../built-in/program-files.js';
 import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
-import { CERTIFICATES, hasIssuerTask, INGRESS, type IngressSettings } from './ingress-settings.js';
+import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
 import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
-import { exportQueueOf, issuerArguments, proxyArguments, requestLogVariables } from './traefik-arguments.js';
+import { exportQueueOf, proxyArguments, requestLogVariables } from './traefik-arguments.js';
 
 export const PROXY_TASK = 'traefik';
-export const ISSUER_TASK = 'issuer';
 export const CONTROLLER_TASK = 'controller';
 const TRIAL_JOB = `${INGRESS}-trial`;
 
@@ -23,7 +22,6 @@ const STYLE: SourceStyle = {
   comments: {
     [`${INGRESS_META}=`]: 'The tasks do not see the settings, so a change of the namespaces does not restart them.',
     ShutdownDelay: 'After a move, time for the private names to follow.',
-    User: '',
   },
   implied: ['Operand'],
   inMinutes: ['interval', 'max_delay', 'healthy_deadline'],
@@ -88,14 +86,12 @@ function proxyGroup(
 ): TaskGroupInput {
   const { controller } = settings;
   const ports = Object.entries({ http: 80, https: 443, ...(controller && { private: PRIVATE_PORT }) });
-  // The key would restart an ingress of 0.5.0 over a mere change of permissions.
-  const isPrivate = controller !== undefined && !hasIssuerTask(settings);
   const times = { Interval: seconds(2), Timeout: seconds(5) };
   const check = controller
     ? { Type: 'http', PortLabel: 'private', Path: '/', TaskName: PROXY_TASK, ...times, Header: { Host: [READY_HOST] } }
     : { Type: 'tcp', ...times };
   return {
-    Meta: { [INGRESS_META]: '', ...(isPrivate && { [PRIVATE_PORTS_META]: 'private' }) },
+    Meta: { [INGRESS_META]: '', ...(controller && { [PRIVATE_PORTS_META]: 'private' }) },
     Update: {
       MinHealthyTime: seconds(3),
       HealthyDeadline: seconds(180),
@@ -106,12 +102,7 @@ function proxyGroup(
     ShutdownDelay: seconds(4),
     RestartPolicy: { Attempts: 2, Interval: seconds(60), Delay: seconds(1) },
     ReschedulePolicy: { Delay: seconds(5), MaxDelay: seconds(60) },
-    Networks: [
-      {
-        ReservedPorts: ports.map(([Label, Value]) => ({ Label, Value })),
-        DynamicPorts: hasIssuerTask(settings) ? [{ Label: 'issuer' }] : null,
-      },
-    ],
+    Networks: [{ ReservedPorts: ports.map(([Label, Value]) => ({ Label, Value })) }],
     Services: [{ Name: INGRESS, Provider: 'nomad', PortLabel: 'https', Checks: [check] }],
     Volumes: { [CERTIFICATES]: { Name: CERTIFICATES, Type: 'host', Source: volume, ...VOLUME_ACCESS } },
     Tasks: tasksOf(settings, memory),
@@ -124,30 +115,19 @@ function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[
   const Templates = ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }];
   const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings, memory), 200, memory) };
   if (controller === undefined) return [{ ...proxy, Identity: { Env: true }, Templates }];
-  const hasIssuer = hasIssuerTask(settings);
-  const issuer: TaskInput = {
-    Name: ISSUER_TASK,
-    // The controller reads its file, and runs as this user.
-    ...(settings.driver !== 'exec' && { User: '65534' }),
-    ...traefikFields(settings, issuerArguments(settings), 50, 128),
-    Lifecycle: { Hook: 'poststart', Sidecar: true },
-    RestartPolicy: RESTART_FOR_EVER,
-    Templates,
-  };
   return [
     proxy,
-    ...(hasIssuer ? [issuer] : []),
     {
       Name: CONTROLLER_TASK,
-      ...programFields(controller, 'run', hasIssuer ? 192 : 320),
+      ...programFields(controller, 'run', 320),
       RestartPolicy: RESTART_FOR_EVER,
       Identity: { Env: true },
       Env: {
         ACME_SERVER: server,
-        ...(!hasIssuer && { ACME_EMAIL: email }),
+        ACME_EMAIL: email,
         ...(requestLog === true && { REQUEST_LOG_QUEUE: `${exportQueueOf(memory)}` }),
       },
-      Templates: hasIssuer ? null : Templates,
+      Templates,
     },
     { Name: 'wait', ...programFields(controller, 'wait', 96) },
   ];

@@ -42,17 +42,13 @@ const SETTINGS = v.object({
     v.object({
       source: v.string(),
       module: v.string(),
-      /** Whether it orders certificates itself. That of 0.5.0 needs the task `issuer`. */
+      /** Missing in that of 0.5.0, which needs a task that today's jobs lack. Every change replaces such a controller. */
       isIssuer: v.optional(v.boolean()),
     }),
   ),
 });
 
 export type IngressSettings = v.InferOutput<typeof SETTINGS>;
-
-/** Only `ingress enable` replaces the controller of 0.5.0. Other commands leave its tasks as they are, and so restart nothing. */
-export const hasIssuerTask = ({ controller }: IngressSettings): boolean =>
-  controller !== undefined && controller.isIssuer !== true;
 
 /** `undefined` if it is not an ingress. */
 export const ingressSettingsOf = (job: Job | undefined): IngressSettings | undefined =>

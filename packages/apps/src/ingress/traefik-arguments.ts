@@ -1,15 +1,5 @@
-import { authorityOf } from './certificates.js';
-import { DEFAULT_READ_TIMEOUT, hasIssuerTask, type IngressSettings } from './ingress-settings.js';
-import {
-  ACCESS_LOG_SOCKET,
-  ACME_CA_FILE,
-  CATALOG_SOCKET,
-  issuerStorage,
-  PRIVATE_PORT,
-  PROXY_FILE,
-  SHARED_STORAGE,
-  VOLUME_DIRECTORY,
-} from './layout.js';
+import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
+import { ACCESS_LOG_SOCKET, ACME_CA_FILE, CATALOG_SOCKET, PRIVATE_PORT, PROXY_FILE, SHARED_STORAGE } from './layout.js';
 
 const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
 
@@ -58,17 +48,16 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     trustedProxies = [],
   } = settings;
   // Otherwise Traefik turns each into `&`.
-  const keepSemicolons = (name: string): readonly string[] =>
-    hasIssuerTask(settings) ? [] : [`--entryPoints.${name}.http.encodeQuerySemicolons=true`];
+  const keepSemicolons = (name: string): string => `--entryPoints.${name}.http.encodeQuerySemicolons=true`;
   const entryPoint = (name: string, port: number): readonly string[] => [
     `--entryPoints.${name}.address=:${port}`,
     `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=${readTimeout}`,
-    ...keepSemicolons(name),
+    keepSemicolons(name),
   ];
   const common = [
     ...COMMON,
     '--entryPoints.web.address=:80',
-    ...keepSemicolons('web'),
+    keepSemicolons('web'),
     '--entryPoints.web.http.redirections.entryPoint.to=websecure',
     ...entryPoint('websecure', 443),
     '--entryPoints.websecure.asDefault=true',
@@ -89,7 +78,7 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     return [
       ...common,
       '--entryPoints.websecure.http.tls.certResolver=acme',
-      ...acmeArguments(settings, SHARED_STORAGE),
+      ...acmeArguments(settings),
       '--providers.nomad.endpoint.address=${NOMAD_UNIX_ADDR}',
       `--providers.nomad.namespaces=${namespaces.join()}`,
     ];
@@ -111,19 +100,9 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
   ];
 }
 
-export const issuerArguments = (settings: IngressSettings): readonly string[] => [
-  ...COMMON,
-  '--entryPoints.web.address=127.0.0.1:${NOMAD_PORT_issuer}',
-  '--ping.manualRouting=true',
-  `--providers.file.filename=${VOLUME_DIRECTORY}/orders.yml`,
-  ...acmeArguments(settings, issuerStorage(authorityOf(settings.server), '${NOMAD_ALLOC_ID}')),
-  // The default of 4,096 bits makes each handshake several times as expensive.
-  '--certificatesResolvers.acme.acme.keyType=RSA2048',
-];
-
-const acmeArguments = ({ email, server, ca }: IngressSettings, storage: string): readonly string[] =>
+const acmeArguments = ({ email, server, ca }: IngressSettings): readonly string[] =>
   Object.entries({
-    storage,
+    storage: SHARED_STORAGE,
     'httpChallenge.entryPoint': 'web',
     email,
     caServer: server,

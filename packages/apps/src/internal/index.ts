@@ -25,6 +25,7 @@ export type { AppChoice } from '../choice/app-choice.js';
 export { chooseApp, namespaceOf, readChosenApp } from '../choice/choose-app.js';
 export { namesTarget } from '../choice/target-places.js';
 export { FAULTY_HELPER, hasFaultyHelper } from '../earlier/helper-version.js';
+export { mayLoseValues } from '../earlier/refuse-losses.js';
 export type { Report } from '../events.js';
 export { listCertificates } from '../ingress/certificates.js';
 export { allowCommand } from '../ingress/domain-check.js';

@@ -28,16 +28,14 @@ export const scopeFields = ({ scope: { region, namespace } }: Runtime): JobInput
 export const nanoseconds = (ms: number): number => Math.round(ms * 1e6);
 
 /** What the nodes of an app must have. */
-export function constraintsOf({ isolation, platform, libc, abi, node }: Runtime, run?: string): readonly Constraint[] {
+export function constraintsOf({ isolation, platform, libc, abi }: Runtime): readonly Constraint[] {
   const [kernel, arch] = platform?.split('/') ?? [];
   const all = [
     ['driver.node.isolation', 'set_contains', isolation],
-    ['driver.node.run', 'set_contains', run],
     ['kernel.name', '=', kernel],
     ['cpu.arch', '=', arch],
     ['driver.node.libc', 'regexp', libc],
     ['driver.node.modules', '=', abi],
-    ['driver.node.executable', '=', node && '1'],
   ] as const;
   return all.flatMap(([name, Operand, RTarget]) =>
     RTarget === undefined ? [] : { LTarget: `\${attr.${name}}`, Operand, RTarget },

@@ -119,8 +119,16 @@ function batchJob(
   const variable = `nomad/jobs/${id}`;
   const { workDir, cpu, memory } = runtime;
   const module = posix.join(HELPER_DIRECTORY, helper.module);
-  const run = runtime.knowsRun ? 'program' : undefined;
-  const command = { module, args, run, env: {}, workDir, heartbeat: '1m', cpu, memory: memory + HELPER_MEMORY_MB };
+  const command = {
+    module,
+    args,
+    run: 'program',
+    env: {},
+    workDir,
+    heartbeat: '1m',
+    cpu,
+    memory: memory + HELPER_MEMORY_MB,
+  };
   const own = runtime.artifacts.filter(({ destination }) => [APP_DIRECTORY, NODE_DIRECTORY].includes(destination));
   const artifacts = [...(files ?? own), { source: helper.source, destination: HELPER_DIRECTORY }];
   const group = {
@@ -139,7 +147,7 @@ function batchJob(
     Type: 'batch',
     Meta: { [APP_META.app]: runtime.name, ...meta },
     ...launch,
-    Constraints: constraintsOf(runtime, run),
+    Constraints: constraintsOf(runtime),
     TaskGroups: [group],
   });
   return { id, variable, job };

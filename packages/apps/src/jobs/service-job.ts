@@ -1,8 +1,7 @@
 import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
-import { APP_META, variablePath } from '@steppe/domain/apps/internal';
+import { APP_META, BUILD_RULES, variablePath } from '@steppe/domain/apps/internal';
 import { PRIVATE_PORTS_META, withImplicitConstraints } from '@steppe/domain/internal';
-import { rulesMark } from '../earlier/build-rules.js';
 import { splitTimeouts } from '../earlier/later-settings.js';
 import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
 import { INGRESS } from '../ingress/ingress-settings.js';
@@ -32,7 +31,7 @@ export function serviceJob(spec: AppSpec, marks: Strings): JobInput {
     ...scopeFields(runtime),
     Meta: { ...marks, ...metaOf(spec) },
     UI: domains.length === 0 ? null : { Links: domains.map((domain) => ({ Label: domain, URL: `https://${domain}` })) },
-    Constraints: constraintsOf(runtime, settings.run),
+    Constraints: constraintsOf(runtime),
     TaskGroups: processes.map((process) => ({
       Name: process.name,
       Count: process.count,
@@ -66,14 +65,14 @@ export function withValues(job: Job, keys: Strings): JobInput {
   return { ...job, TaskGroups };
 }
 
-/** What earlier command lines read, and all that remains of the specification in a job file of the user's. */
-function metaOf({ runtime, processes, entry, nodeSetting, target, framework, rules, ...spec }: AppSpec): Strings {
+/** All that remains of the specification in a job that is edited, or in a job file of the user's. */
+function metaOf({ runtime, processes, entry, nodeSetting, target, framework, ...spec }: AppSpec): Strings {
   const { cron, cronTimeouts } = splitTimeouts(spec.cron);
   const { workDir, cpu, memory } = runtime;
   return {
     ...(entry !== undefined && { [APP_META.entry]: entry }),
     ...(nodeSetting === '' && { [APP_META.node]: nodeSetting }),
-    ...rulesMark(rules),
+    [APP_META.rules]: `${BUILD_RULES.present}`,
     ...(target !== undefined && { [APP_META.target]: target }),
     ...(processes.some((each) => servesFiles(each, each.env)) && { [APP_META.helper]: `${HELPER_VERSION}` }),
     ...(framework !== undefined && { [APP_META.framework]: framework }),

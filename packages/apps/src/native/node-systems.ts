@@ -62,9 +62,8 @@ export async function readSystems(
         id,
         platform: `${attributes['kernel.name']}/${attributes['cpu.arch']}`,
         version,
-        // Nodes of 0.3.0 report neither attribute.
-        libc: attributes['driver.node.libc'] ?? (attributes['os.name'] === 'alpine' ? 'musl' : 'glibc'),
-        abi: Number(attributes['driver.node.modules']) || abiOfVersion(version),
+        libc: attributes['driver.node.libc'] ?? 'glibc',
+        abi: Number(attributes['driver.node.modules']) || undefined,
       };
     }),
   );

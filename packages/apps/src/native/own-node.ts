@@ -47,8 +47,6 @@ interface Choice {
   readonly project: Package;
   readonly targets: Targets;
   readonly setting: string | undefined;
-  /** Whether `engines` and `.nvmrc` may take the app off the Node.js of the nodes. */
-  readonly mayFollow: boolean;
   readonly isStaged: boolean;
   readonly environment: Environment;
 }
@@ -76,10 +74,11 @@ export async function chooseNode(
   choice: Choice,
   warn: (text: string) => void,
 ): Promise<OwnNode | undefined> {
-  const { app, targets, mayFollow, setting } = choice;
+  const { app, targets, isStaged, setting } = choice;
   const current = setting === '' ? undefined : app.spec?.runtime.node;
   const ofNodes = [...new Set(targets.nodes.flatMap((each) => attributeOf(each, 'version') ?? []))];
-  const follows = setting === undefined && (mayFollow || current !== undefined);
+  // A job file of the user's would lack the files of a Node.js that it has not asked for.
+  const follows = setting === undefined && (!isStaged || current !== undefined);
   const wishes = await readWishes(choice, session, follows);
   const unmet = (versions: readonly string[]): readonly Wish[] =>
     wishes.filter(({ range }) => !versions.every((version) => allows(range, version)));
@@ -217,9 +216,7 @@ async function readAbleSystems({ client }: Session, { app, targets }: Choice): P
     );
   if (targets.isolation !== 'sandbox') throw refuse('the sandbox');
   if (targets.nodes.length === 0) return [assumedSystem(app.spec?.runtime.platform ?? 'linux/amd64')];
-  const nodes = targets.nodes.filter((each) => attributeOf(each, 'executable') !== undefined);
-  if (nodes.length === 0) throw refuse('a node with Steppe 0.5.0 or later');
-  const systems = await readSystems(client, { ...targets, nodes }, app);
+  const systems = await readSystems(client, targets, app);
   const [first, ...others] = systems.filter(({ libc }) => libcMinor(libc) >= OLDEST_GLIBC);
   if (first === undefined) throw refuse(`a node with glibc 2.${OLDEST_GLIBC} or later`);
   return [

@@ -1,15 +1,15 @@
 import { expect, test } from '@jest/globals';
 import type { AppRelease, Job, JobInput } from '@steppe/api';
 import { canonicalJob, JOB_WIRE, parseJobFile, readJobDocument } from '@steppe/domain';
-import { BUILD_RULES } from '@steppe/domain/apps/internal';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { decodeJob } from '@steppe/domain/internal';
 import { isDeepStrictEqual } from 'node:util';
 import fc from 'fast-check';
-import { PRESENT_RULES } from '../earlier/build-rules.js';
-import { decodeSpec, encodeSpec } from '../earlier/stored-spec.js';
+import { encodeSpec } from '../earlier/stored-spec.js';
 import { cronJobsOf, NO_HELPER, oneOffJob } from '../jobs/batch-jobs.js';
 import { jobSource } from '../jobs/job-source.js';
 import type { ProjectBuild } from '../project/project-build.js';
+import { APP_SPEC } from '../record/app-spec.js';
 import { absentApp, releaseAt, type AppState } from '../record/app-state.js';
 import { isSameReleaseJob } from '../record/deployed-job.js';
 import { specOf } from '../record/release-spec.js';
@@ -63,7 +63,7 @@ const valuesChange = fc.record({
 const scaling = fc.record({ kind: fc.constant('scale'), counts: fc.record({ web: fc.nat(3) }) });
 const withoutCode = fc.oneof(valuesChange, scaling, fc.constant({ kind: 'restart' } as const));
 const step: fc.Arbitrary<Step> = fc.oneof(fc.record({ kind: fc.constant('code'), project }), withoutCode);
-const NEW: AppState = { ...absentApp('team', { name: 'shop', caller: 'command' }), servers: 'present', readAtMs: 1e12 };
+const NEW: AppState = { ...absentApp('team', { name: 'shop', caller: 'command' }), readAtMs: 1e12 };
 /** An app after its first deployment and any further changes. */
 const deployed = fc
   .tuple(project, fc.array(step, { maxLength: 4 }))
@@ -85,7 +85,6 @@ function planOf(app: AppState, change: Step): FullPlan {
     },
     commands: { release: [], cron },
     settings: settingsOf(settings, app.spec),
-    rules: PRESENT_RULES,
     volumes: { mounts: [], links: {} },
     helper: { source: uploadOf('helper'), module: 'main.mjs' },
     sources: [uploadOf('app')],
@@ -118,7 +117,7 @@ function after(app: AppState, change: Step): AppState {
     Kind: action.kind,
     Outcome: 'deployed',
     Revertible: true,
-    Spec: viaJson(encodeSpec(action.spec)),
+    Spec: viaJson(encodeSpec(action.spec, action.job)),
   };
   const record = { ...app.record, Releases: [...(release ? [release as AppRelease] : []), ...app.record.Releases] };
   const items = { ...app.items, ...(action.type === 'release' && action.items) };
@@ -279,8 +278,7 @@ test('the source of each job reads as that job, and its specification survives t
       const batch = [...cronJobsOf(spec, NO_HELPER), oneOffJob(spec.runtime, NO_HELPER)];
       for (const each of [job, ...batch.map((part) => part.job)])
         expect(stored(parseJobFile(jobSource(each)).job)).toEqual(stored(each));
-      for (const rules of Object.values(BUILD_RULES))
-        expect(decodeSpec(encodeSpec({ ...spec, rules }))).toEqual({ ...spec, rules });
+      expect(tryDecodeValue(APP_SPEC, encodeSpec(spec, job))).toEqual(spec);
     }),
     RUNS,
   );

@@ -20,7 +20,6 @@ import { requireDerivable, requireProcesses } from '../record/job-rights.js';
 import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, changedValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
-import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';
@@ -41,7 +40,6 @@ const STARTS = 'The stopped app starts again';
 /** Decides what a change does, without any effect. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
 export function planAppChange(app: AppState, change: Change): FullPlan {
   const { action, changes = [], warnings = [], ...rest } = draftOf(app, change);
-  serversOf(app).checkAction(app, action);
   if (change.kind === 'start' || change.kind === 'restart') requireVolumes(app, requireDeployed(app).spec);
   if (action.type !== 'release') return { ...rest, app, action, changes, warnings };
   const { spec, job } = action;
@@ -127,7 +125,7 @@ function draftCode(app: AppState, build: ProjectBuild, allowsNewVolumes: boolean
 }
 
 function describeStep(app: AppState, spec: AppSpec, build: ProjectBuild, compiles: boolean): readonly string[] {
-  if (stepLine(build) === '' || !serversOf(app).knowsSteps) return [];
+  if (stepLine(build) === '') return [];
   if (needsStep(app, spec, build)) return ['The pre-deploy step runs'];
   return compiles ? ['The pre-deploy step runs if that changes the code'] : [];
 }
@@ -183,17 +181,11 @@ function judgeEmbedded(spec: AppSpec | undefined, changed: readonly string[]): r
 }
 
 function draftRevert(app: DeployedApp, to: number | string | undefined, keepsValues: boolean): Draft {
-  const { revertsWithCounts } = serversOf(app);
   const terms = TERMS[app.caller];
-  // They take it for a deployment, so a repetition would return to the code that it has left.
-  if (keepsValues && to === undefined && !revertsWithCounts)
-    throw appError('APP_REFUSED', `Until all servers have Steppe 0.5.0, ${terms.keepValues} needs a version.`);
   const { version, remark } = chooseRevert(app, to, keepsValues);
   // A named version is what `job history` shows, with its counts. Otherwise, going back must not undo a scaling.
   const counts =
-    keepsValues || (to === undefined && revertsWithCounts)
-      ? app.spec.processes.map(({ name, count }) => [name, count] as const)
-      : [];
+    keepsValues || to === undefined ? app.spec.processes.map(({ name, count }) => [name, count] as const) : [];
   const job = { ...withCounts(version, new Map(counts)), Stop: app.record.KeepStopped };
   if (!isAppJob(job))
     throw appError(
@@ -204,8 +196,7 @@ function draftRevert(app: DeployedApp, to: number | string | undefined, keepsVal
   const [current, earlier] = [currentKeys(app), spec.runtime.storedKeys];
   valuesAt(app, keepsValues ? current : earlier);
   const changed = changedValues(current, earlier);
-  const revertOf = keepsValues && !revertsWithCounts ? {} : { revertOf: job.Version };
-  const action = { type: 'release', kind: 'revert', spec, job, items: {}, ...revertOf } as const;
+  const action = { type: 'release', kind: 'revert', spec, job, items: {}, revertOf: job.Version } as const;
   const warnings = judgeCronSource(job, spec);
   if (changed.length === 0) return { action, warnings, remark };
   if (!keepsValues) {

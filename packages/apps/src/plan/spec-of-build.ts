@@ -46,7 +46,6 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     stopTimeoutMs,
     scope,
     isolation,
-    knowsRun: run !== undefined,
     ...placement,
     node: node?.version,
     storedKeys,
@@ -71,7 +70,7 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     memory: worker.memory ?? memory,
     heartbeat,
   }));
-  const web = webLaunch(build, layout, storedKeys);
+  const web = webLaunch(build, layout);
   if (web !== undefined)
     processes.unshift({
       ...prepared(web, hasPrevious),
@@ -88,7 +87,7 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
   // The helper has no function to call.
   const withRun = (each: Process): Process => ({
     ...each,
-    run: run && (each.module === layout.helper ? 'program' : run),
+    run: each.module === layout.helper ? 'program' : run,
   });
   const { domains, entry, target } = build;
   const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;
@@ -104,11 +103,10 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     nodeSetting: build.nodeSetting,
     target,
     framework,
-    rules: build.rules.version,
   };
 }
 
-function sharedEnv({ project, volumes, rules, isolation }: ProjectBuild, layout: Layout): Strings {
+function sharedEnv({ project, volumes }: ProjectBuild, layout: Layout): Strings {
   const local = (path: string): string =>
     posix.relative('local', shipped(layout, join(project.directory, layout.directory, path)));
   const links = Object.entries(volumes.links).map(([path, target]) => [local(path), target]);
@@ -117,30 +115,20 @@ function sharedEnv({ project, volumes, rules, isolation }: ProjectBuild, layout:
     NODE_ENV: 'production',
     npm_package_name: project.manifest.name,
     npm_package_version: project.manifest.version,
-    // Without a sandbox, an app of 0.3.0 may have files in the home directory of the agent's user.
-    ...((rules.preparesTasks || isolation === 'sandbox') && { HOME: volumes.home ?? '${NOMAD_ALLOC_DIR}/data' }),
+    HOME: volumes.home ?? '${NOMAD_ALLOC_DIR}/data',
     PATH: `${commands}:\${PATH}:/usr/bin:/bin`,
     ...(links.length > 0 && { STEPPE_APP_LINKS: JSON.stringify(Object.fromEntries(links)) }),
   };
 }
 
-function webLaunch(
-  { framework, packaged, rules, host, previous, followsLinks }: ProjectBuild,
-  layout: Layout,
-  storedKeys: Strings,
-): Launch | undefined {
+function webLaunch({ framework, packaged, host, previous }: ProjectBuild, layout: Layout): Launch | undefined {
   const { entry, assets } = packaged;
   if (entry === undefined) return undefined;
-  const launch = entry.isSite
-    ? siteLaunch(layout, entry, framework, { assets, followsLinks })
-    : nodeLaunch(layout, entry);
+  const launch = entry.isSite ? siteLaunch(layout, entry, framework, assets) : nodeLaunch(layout, entry);
   const variables = ['HOST', 'FASTIFY_ADDRESS', ...(entry.isBuiltServer ? (framework?.addressVariables ?? []) : [])];
-  const isReplaced = ([name]: readonly string[]): boolean =>
-    !rules.preparesTasks && name === 'NODE_OPTIONS' && name in storedKeys;
   const env = {
-    // An app of 0.3.0 runs without them, and may use these names for something else.
-    ...Object.fromEntries(rules.preparesTasks ? variables.map((name) => [name, host]) : []),
-    ...Object.fromEntries(Object.entries(launch.env).filter((each) => !isReplaced(each))),
+    ...Object.fromEntries(variables.map((name) => [name, host])),
+    ...launch.env,
     PORT: '${NOMAD_PORT_http}',
     STEPPE_LISTEN_ADDRESS: '${NOMAD_ADDR_http}',
     ...(previous.length > 0 && assets !== undefined && { STEPPE_APP_ASSETS: relativeName(layout.root, assets) }),

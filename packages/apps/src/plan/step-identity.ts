@@ -1,11 +1,9 @@
 import type { AppVolume } from '@steppe/api';
 import { createHash } from 'node:crypto';
-import { hasEarlierStep } from '../earlier/earlier-steps.js';
 import { codeOf } from '../jobs/app-runtime.js';
 import type { ProjectBuild } from '../project/project-build.js';
 import type { AppSpec, Runtime } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { serversOf } from '../servers/servers-of.js';
 import { volumeProblem } from '../volumes/own-volumes.js';
 
 /** Empty for a project without a pre-deploy step. */
@@ -24,7 +22,6 @@ export function needsStep(app: AppState, spec: AppSpec, build: ProjectBuild): bo
   const line = stepLine(build);
   const sources = spec.runtime.volumes.map(({ source }) => source);
   if (line === '') return false;
-  if (!serversOf(app).knowsSteps || sources.some((source) => volumeProblem(app, source) !== undefined)) return true;
-  const digestOf = ({ runtime }: AppSpec): string => stepDigest(line, runtime, record.Volumes);
-  return !record.SucceededSteps.includes(digestOf(spec)) && !hasEarlierStep(app, spec, digestOf);
+  if (sources.some((source) => volumeProblem(app, source) !== undefined)) return true;
+  return !record.SucceededSteps.includes(stepDigest(line, spec.runtime, record.Volumes));
 }

@@ -1,16 +1,15 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { readPackage } from '#workstation';
-import { rulesOf } from '../earlier/build-rules.js';
 import { readCommands } from './app-commands.js';
 import { readPackageSettings } from './package-settings.js';
 
 const project = (manifest: object, files: Record<string, string> = {}) =>
   readPackage(writeFiles(createTempDirectory(), { 'package.json': JSON.stringify(manifest), ...files }));
 
-function read(scripts: object, { steppe = {}, Procfile = '', hasEntry = false, rules = 2 } = {}) {
+function read(scripts: object, { steppe = {}, Procfile = '', hasEntry = false } = {}) {
   const own = project({ scripts, steppe }, Procfile === '' ? {} : { Procfile });
-  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry, rules: rulesOf(rules) });
+  const commands = readCommands(own, readPackageSettings(own, undefined), { hasEntry });
   return { ...commands, web: commands.start?.steps.at(-1)?.text, built: commands.buildSteps.map(({ text }) => text) };
 }
 
@@ -53,8 +52,8 @@ test('a directory is made where its volume is', () => {
   });
 });
 
-test.each([{ hasEntry: true }, { rules: 1 }])('with %j, a step that does not run is named', (choice) => {
-  expect(read({ start: 'reset-db && node a.js' }, choice)).toMatchObject({
+test('with an entry point, a step that does not run is named', () => {
+  expect(read({ start: 'reset-db && node a.js' }, { hasEntry: true })).toMatchObject({
     release: [],
     warnings: [expect.stringContaining('`reset-db`')],
   });
@@ -62,7 +61,7 @@ test.each([{ hasEntry: true }, { rules: 1 }])('with %j, a step that does not run
 
 const Procfile = '\uFEFF# Heroku\r\nrelease: migrate\r\nweb: node web.js\r\nmail: node mail.js --at 1:00\r\n';
 
-test('a new app follows its Procfile, below its settings', () => {
+test('an app follows its Procfile, below its settings', () => {
   expect(read({ start: 'node dev.js' }, { Procfile, steppe: { release: 'other' } })).toMatchObject({
     web: 'node web.js',
     release: ['other'],
@@ -72,16 +71,6 @@ test('a new app follows its Procfile, below its settings', () => {
   expect(read({ start: 'node a.js' }, { Procfile: 'worker: npm start' })).toMatchObject({ hasWeb: false });
   expect(read({ start: 'node b.js' }, { Procfile: 'worker: node a.js' })).toMatchObject({ web: 'node b.js' });
   expect(() => read({}, { Procfile: 'web: a\nnode b.js' })).toThrow('Procfile, line 2');
-});
-
-test('an app of 0.3.0 is told of its Procfile, and can opt in', () => {
-  const options = { Procfile, rules: 1 };
-  expect(read({ start: 'node dev.js' }, options)).toMatchObject({
-    web: 'node dev.js',
-    workers: [],
-    warnings: [expect.stringContaining('Procfile')],
-  });
-  expect(read({}, { ...options, steppe: { procfile: true } })).toMatchObject({ web: 'node web.js', warnings: [] });
 });
 
 test.each([

@@ -1,7 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { posix } from 'node:path';
 import type { Package } from '#workstation';
-import type { Rules } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import { chooseBuild, judgeBuildScripts, judgeBuildSetting, stepsOfBuild, type BuildCommand } from './build-choice.js';
 import { judgeCommand } from './development-servers.js';
@@ -44,12 +43,11 @@ export interface AppCommands {
 interface Choice {
   /** Whether `-entry` replaces the start script. */
   readonly hasEntry: boolean;
-  readonly rules: Rules;
 }
 
 /** Combines the settings, the `Procfile` and the start script, in this order. */
-export function readCommands(project: Package, settings: PackageSettings, { hasEntry, rules }: Choice): AppCommands {
-  const procfile = readProcfile(project.directory, settings.procfile, rules.readsAllCommands);
+export function readCommands(project: Package, settings: PackageSettings, { hasEntry }: Choice): AppCommands {
+  const procfile = readProcfile(project.directory, settings.procfile);
   const { web: ofProcfile, release: releaseOfProcfile, ...others } = procfile.commands;
   // As on Heroku, the start script is the web process, unless the Procfile runs it as a worker.
   const script = readStart(project)?.steps.at(-1)?.text;
@@ -80,17 +78,14 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
 
   const start = web === false ? undefined : readStart(project, web);
   const last = start?.steps.at(-1);
-  const named = chooseBuild(project, settings.build, rules.findsBuilds);
-  const mayBeSite = rules.findsBuilds && web !== false && (start !== undefined || findMain(project) === undefined);
+  const named = chooseBuild(project, settings.build);
+  const mayBeSite = web !== false && (start !== undefined || findMain(project) === undefined);
   const framework =
     (mayBeSite ? findSiteBuilder(project, last, stepsOfBuild(project, named)) : undefined) ?? findFramework(project);
   const build = named ?? framework?.build;
   const built = stepsOfBuild(project, build);
   // What precedes a development server may be meant for development, such as the reset of a database.
-  const isSkipped =
-    hasEntry ||
-    (!rules.readsAllCommands && web === undefined) ||
-    (last !== undefined && isForDevelopment(framework, last));
+  const isSkipped = hasEntry || (last !== undefined && isForDevelopment(framework, last));
   const earlier = sortEarlierSteps(project, start, { ...settings, release }, { built, isSkipped });
   const all = [...lines, ...earlier.release];
   const running = [...built, ...earlier.buildSteps, ...all.flatMap((line) => readLine(project, line))];

@@ -1,10 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { BUILD_RULES } from '@steppe/domain/apps/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { utimesSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { readPackage } from '#workstation';
-import { rulesOf } from '../earlier/build-rules.js';
 import { TERMS } from '../terms.js';
 import { readCommands } from './app-commands.js';
 import { findEntryPoint } from './entry-point.js';
@@ -17,10 +15,9 @@ interface Options {
   readonly tool?: string;
   readonly files?: Record<string, string>;
   readonly steppe?: object;
-  readonly isNew?: boolean;
 }
 
-function read(scripts: object, { tool = 'other', files = {}, steppe = {}, isNew = true }: Options = {}) {
+function read(scripts: object, { tool = 'other', files = {}, steppe = {} }: Options = {}) {
   const directory = writeFiles(createTempDirectory(), {
     'package.json': JSON.stringify({ scripts, steppe, devDependencies: { [tool]: '*' } }),
     [`node_modules/${tool}/package.json`]: JSON.stringify({
@@ -32,7 +29,7 @@ function read(scripts: object, { tool = 'other', files = {}, steppe = {}, isNew 
   });
   for (const [file, text] of Object.entries(files)) if (text === 'stale') utimesSync(join(directory, file), 1, 1);
   const project = readPackage(directory);
-  const choice = { hasEntry: false, rules: rulesOf(isNew ? BUILD_RULES.recorded : BUILD_RULES.earlier) };
+  const choice = { hasEntry: false };
   const commands = readCommands(project, readPackageSettings(project, undefined), choice);
   const entry = findEntryPoint(project, undefined, { ...commands, ...choice, terms: TERMS.command });
   return {
@@ -50,9 +47,7 @@ test.each<[object, Options, unknown, string[]]>([
   [{ 'heroku-postbuild': 'pages' }, {}, { script: 'heroku-postbuild' }, ['"build" is not run']],
   [{ 'heroku-postbuild': 'run-s build pages' }, {}, { script: 'heroku-postbuild' }, []],
   [{ 'heroku-prebuild': 'keys' }, {}, { script: 'heroku-postbuild' }, ['"heroku-prebuild" is not run']],
-  [{}, { isNew: false }, { script: 'build' }, ['"heroku-postbuild" is not run']],
-  [{ 'heroku-postbuild': 'npm run build' }, { isNew: false }, { script: 'build' }, []],
-  [{}, { isNew: false, steppe: { build: 'make' } }, { line: 'make' }, []],
+  [{}, { steppe: { build: 'make' } }, { line: 'make' }, []],
   [{}, { steppe: { build: false } }, false, []],
   [{ build: '', 'heroku-postbuild': '', 'build:prod': 'tsc' }, {}, undefined, ['"build:prod" is not run']],
 ])('a project from Heroku with %j and %j is built by %j', (scripts, options, build, warnings) => {
@@ -112,12 +107,8 @@ test.each([{}, { start: 'node server.js' }])('a server with %j is not taken for 
   });
 });
 
-test('an existing app keeps its development server, and a new one never gets it', () => {
+test('an app never gets the development server of a site builder', () => {
   const [scripts, tool] = [{ start: 'npx @11ty/eleventy --serve' }, '@11ty/eleventy'];
-  expect(read(scripts, { tool, isNew: false, files: { '_site/index.html': '' } })).toMatchObject({
-    module: `node_modules/${tool}/eleventy.js`,
-    warnings: saying('a development server'),
-  });
   expect(() => read(scripts, { tool })).toThrow('the directory of the built site');
 });
 

@@ -4,16 +4,15 @@ import { readLine, readScript, type Step } from './start-script.js';
 /** A script of `package.json`, or a line for the shell. */
 export type BuildCommand = { readonly script: string } | { readonly line: string };
 
-const OF_HEROKU = 'heroku-postbuild';
+export const OF_HEROKU = 'heroku-postbuild';
 
 /** The build that the project itself names. */
 export function chooseBuild(
   { manifest: { scripts } }: Package,
   setting: string | false | undefined,
-  followsHeroku: boolean,
 ): BuildCommand | false | undefined {
   if (setting !== undefined) return setting !== false && { line: setting };
-  const script = [...(followsHeroku ? [OF_HEROKU] : []), 'build'].find((name) => Boolean(scripts[name]));
+  const script = [OF_HEROKU, 'build'].find((name) => Boolean(scripts[name]));
   return script === undefined ? undefined : { script };
 }
 

@@ -1,11 +1,9 @@
-import { unlessMissing } from '@steppe/api/internal';
 import { variablePath } from '@steppe/domain/apps/internal';
-import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { realpathSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { forgetDigests, messagesTo } from '#workstation';
 import { requireTarget } from '../choice/target-places.js';
-import { findRules, requireHistory, type AppRules } from '../earlier/app-rules.js';
-import { judgeOwnData } from '../earlier/build-rules.js';
+import { refuseLossesAfterBuild, refuseLossesBeforeBuild } from '../earlier/refuse-losses.js';
 import { appError } from '../errors.js';
 import type { Report, Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
@@ -20,26 +18,25 @@ import { TERMS, type Terms } from '../terms.js';
 import { findUpload } from '../uploads/earlier-upload.js';
 import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands, type AppCommands } from './app-commands.js';
-import { chooseBuildValues } from './build-values.js';
+import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import { runBuilds } from './build.js';
 import { compareCommits, currentCommit, describeCommit, readCommit } from './commit.js';
-import type { Start } from './entry-point.js';
+import { judgeDefaultExport } from './default-export.js';
 import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
-import { packageApp, type PackagedApp } from './package-app.js';
+import { packageApp } from './package-app.js';
 import { readInstallation, type Installation } from './packages.js';
 import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
 import { hashFiles, stageFiles } from './ship-files.js';
 import { describeOutsideLinks } from './site-links.js';
-import { findTargets, judgeRestarts, knowsRun, withRunSetting, type Targets } from './target-nodes.js';
+import { findTargets, type Targets } from './target-nodes.js';
 import { judgeEnvFiles, judgeValues } from './value-warnings.js';
 
 /** What the steps of a build share. */
 interface Context extends Session {
   readonly app: AppState;
   readonly request: BuildRequest;
-  readonly rules: AppRules;
   readonly terms: Terms;
   readonly warn: (text: string) => void;
 }
@@ -79,8 +76,8 @@ async function assemble(
   { earlier, run: repeat }: Repetition,
 ): Promise<ProjectBuild> {
   const { project, settings: chosen, values, environment, isStaged = false } = request;
-  const [rules, terms, warn] = [findRules(app, request), TERMS[app.caller], messagesTo(session.report, 'warning')];
-  const context = { ...session, app, request, rules, terms, warn };
+  const [terms, warn] = [TERMS[app.caller], messagesTo(session.report, 'warning')];
+  const context = { ...session, app, request, terms, warn };
   requireReplaceable(context);
   checkValues(values ?? new Map(), terms);
   const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
@@ -90,14 +87,15 @@ async function assemble(
   // That is usual in CI, so it is no warning.
   if (replaces?.relation === 'unknown')
     session.report({ type: 'notice', message: `The app has ${describeCommit(replaces)}` });
-  if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, session.report);
   const targets = await readTargets(context);
   if (volumes.mounts.length > 0 && targets.isolation !== 'sandbox')
     throw appError('APP_REFUSED', 'Volumes need the sandbox. Without it, the app can use any directory of its node.');
   const entry = (chosen.entry ?? (chosen.web === undefined ? app.spec?.entry : '')) || undefined;
-  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined, rules });
+  const commands = readCommands(project, chosen, { hasEntry: entry !== undefined });
   const domains = [chosen.domain ?? []].flat();
   if (domains.length > 0 && !commands.hasWeb) throw appError('APP_PROJECT_INVALID', 'A domain needs a web process.');
+  refuseLossesBeforeBuild({ app, request, installation, commands, entry, isolation: targets.isolation });
+  if (request.valuesFile !== undefined) ignoreValuesFile(installation, request.valuesFile, session.report);
 
   const caveats: string[] = [];
   const addCaveat = (text: string): void => {
@@ -109,25 +107,26 @@ async function assemble(
   kept.warnings.forEach(addCaveat);
   const place = { app, targets, isStaged, environment };
   const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
-  // A job file of the user's would lack the files of a Node.js that it has not asked for.
-  const mayFollow = (rules.before === undefined || rules.followsEngines) && !isStaged;
-  const node = await chooseNode(session, { ...place, trusts, project, setting: nodeSetting, mayFollow }, addCaveat);
+  const node = await chooseNode(session, { ...place, trusts, project, setting: nodeSetting }, addCaveat);
   const passed = await runScripts(context, installation, commands, earlier);
 
   const hasNodeOptions = values?.has('NODE_OPTIONS') ?? 'NODE_OPTIONS' in currentKeys(app);
   const replaced = Object.keys(volumes.links);
   const isEntryInFile = chosen.entry !== undefined && !request.overridden.includes('entry');
   const entryTerms = isEntryInFile ? TERMS.program : terms;
-  const packaged = packageApp(installation, commands, { entry, rules, terms: entryTerms, replaced, hasNodeOptions });
-  requireHistory(rules, app, request, packaged.release.localData);
-  const run = chosen.run ?? chooseRun(rules, targets, packaged, entry === undefined ? commands.start : undefined);
+  const packaged = packageApp(installation, commands, { entry, terms: entryTerms, replaced, hasNodeOptions });
+  const outsideLinks = describeOutsideLinks({ project, packaged, volumes });
+  refuseLossesAfterBuild({ app, request, installation, commands, entry, packaged, outsideLinks });
+  if (outsideLinks !== '')
+    warn(`the site follows no link out of its directory. Copy the files of these into it: ${outsideLinks}`);
+  if ((chosen.run ?? app.spec?.settings.run) === undefined && (entry !== undefined || commands.start === undefined))
+    judgeDefaultExport(project, packaged.entry, terms).forEach(addCaveat);
   const privatePort = commands.hasWeb ? await choosePrivatePort(context, domains) : undefined;
   // A job file of the user's may be that of an app which has long been running.
   const settings = settingsOf(
     {
       ...(isStaged && !kept.spec && { restartUnhealthy: false }),
       ...chosen,
-      run,
       ...(privatePort !== undefined && { privatePort }),
     },
     kept.spec,
@@ -141,14 +140,11 @@ async function assemble(
     installation,
     node,
   });
-  const subject = { app, project, packaged: { ...packaged, release }, commands, settings, volumes, rules, node };
-  describeRelease({ ...subject, hasNodeOptions }, session.report);
+  const subject = { app, project, packaged: { ...packaged, release }, commands, settings, volumes, node };
+  describeRelease(subject, session.report);
   warnings.forEach(addCaveat);
-  if (rules.before?.filtersFiles === false && rules.filtersFiles && packaged.release.localData.length > 0)
-    warn('earlier releases had the files that are now left out, so the app may fail or start with an empty database');
-  const followsLinks = judgeOutsideLinks(subject, warn);
 
-  const files = isStaged ? stageFiles(subject, rules) : await hashFiles(subject, request);
+  const files = isStaged ? stageFiles(subject) : await hashFiles(subject, request);
   if (earlier !== undefined && !isDeepStrictEqual(files.sources, earlier.sources))
     throw changedError(app, 'another change came first, and the files to deploy are no longer those of the build');
 
@@ -167,7 +163,6 @@ async function assemble(
     framework: commands.framework,
     domains,
     entry,
-    followsLinks,
     commit,
     replaces,
     isStaged,
@@ -183,10 +178,9 @@ async function assemble(
 }
 
 /** Refuses to build for an app or a job that the caller has not meant. */
-function requireReplaceable({ app, request, rules, terms, warn }: Context): void {
-  const { force = false, isStaged = false, ownData } = request;
+function requireReplaceable({ app, request, terms }: Context): void {
+  const { force = false, isStaged = false } = request;
   if (app.spec !== undefined && !force) requireTarget(request, app.spec);
-  judgeOwnData(ownData, rules.version).forEach(warn);
   if (app.job !== undefined && app.spec === undefined && !force && !isStaged)
     throw appError(
       'APP_REFUSED',
@@ -201,10 +195,10 @@ async function runScripts(
   commands: AppCommands,
   earlier: Built | undefined,
 ): Promise<Values | undefined> {
-  const { app, request, rules, terms, warn } = context;
+  const { app, request, terms, warn } = context;
   const { project, settings, values: given, environment } = request;
   const values = given ?? valuesAt(app, currentKeys(app));
-  const allowed = settings.buildEnv ?? rules.allowedValues;
+  const allowed: AllowedValues = settings.buildEnv ?? 'public';
   if (values === undefined && (allowed === 'public' || allowed.length > 0))
     warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
   commands.warnings.forEach(warn);
@@ -220,19 +214,6 @@ async function runScripts(
   return passed;
 }
 
-/** @returns whether the site follows any */
-function judgeOutsideLinks(
-  subject: Parameters<typeof describeOutsideLinks>[0] & { readonly rules: AppRules },
-  warn: Context['warn'],
-): boolean {
-  const links = describeOutsideLinks(subject);
-  if (links === '') return false;
-  if (subject.rules.followsLinks)
-    warn(`the site publishes files outside of its directory through these links: ${links}`);
-  else warn(`the site follows no link out of its directory. Copy the files of these into it: ${links}`);
-  return subject.rules.followsLinks;
-}
-
 /** The setting `privatePort` of a new app. The ingress also serves apps without a domain, at their private addresses. */
 async function choosePrivatePort(context: Context, domains: readonly string[]): Promise<boolean | undefined> {
   const { client, app, request, terms, warn } = context;
@@ -245,29 +226,9 @@ async function choosePrivatePort(context: Context, domains: readonly string[]): 
   }
   // A static port without a domain is there to be called directly.
   if (domains.length > 0 || port !== 0) return domains.length > 0;
-  // Servers without this route have no private ports either.
-  const ingress = await unlessMissing(client.get('/v1/steppe/ingress', { stale: true }));
-  return ingress?.HasController === true && ingress.Namespaces.includes(app.namespace);
+  const ingress = await client.get('/v1/steppe/ingress', { stale: true });
+  return ingress.HasController && ingress.Namespaces.includes(app.namespace);
 }
-
-/** The setting `run` of a new app. */
-function chooseRun(
-  rules: AppRules,
-  { nodes }: Targets,
-  packaged: PackagedApp,
-  start: Start | undefined,
-): 'program' | undefined {
-  const isProgram = rules.before === undefined && rules.preparesTasks && isKnownProgram(packaged, start);
-  return isProgram && nodes.length > 0 && nodes.every(knowsRun) ? 'program' : undefined;
-}
-
-/** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
-const isKnownProgram = ({ entry }: PackagedApp, start: Start | undefined): boolean =>
-  entry === undefined ||
-  entry.isSite ||
-  entry.isBuiltServer ||
-  start !== undefined ||
-  !readFileSync(entry.module).includes('export');
 
 function ignoreValuesFile({ local }: Installation, path: string, report: Report): void {
   if (!statSync(path).isFile()) return;
@@ -276,9 +237,7 @@ function ignoreValuesFile({ local }: Installation, path: string, report: Report)
 }
 
 async function readTargets({ client, app, request, terms, warn }: Context): Promise<Targets> {
-  const { isolation, run } = settingsOf(request.settings, app.spec);
+  const { isolation } = settingsOf(request.settings, app.spec);
   if (request.isOffline === true) return { isolation: isolation ?? 'sandbox', nodes: [] };
-  const targets = await findTargets(client, isolation, terms, warn);
-  if (request.settings.restartUnhealthy === true) judgeRestarts(targets).forEach(warn);
-  return run === undefined ? targets : withRunSetting(targets, terms);
+  return findTargets(client, isolation, terms, warn);
 }

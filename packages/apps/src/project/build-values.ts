@@ -21,6 +21,15 @@ export type AllowedValues = readonly string[] | 'public';
 
 export const controlsPrograms = (name: string): boolean => OF_THE_MACHINE.some((pattern) => pattern.test(name));
 
+const matches = (pattern: string, name: string): boolean =>
+  pattern === name || (pattern.endsWith('*') && name.startsWith(pattern.slice(0, -1)) && !controlsPrograms(name));
+
+export const isPublic = (name: string): boolean => PUBLIC.some((pattern) => matches(pattern, name));
+
+/** The entries of `buildEnv` that keep the public ones among these values in the build. */
+export const publicPatternsOf = (names: readonly string[]): readonly string[] =>
+  PUBLIC.filter((pattern) => names.some((name) => matches(pattern, name)));
+
 /** The values of a deployment that its build gets. */
 export function chooseBuildValues(
   values: ReadonlyMap<string, string>,
@@ -28,8 +37,6 @@ export function chooseBuildValues(
   { environment, report }: { readonly environment: Environment; readonly report: Report },
 ): ReadonlyMap<string, string> {
   const list = allowed === 'public' ? PUBLIC : allowed;
-  const matches = (pattern: string, name: string): boolean =>
-    pattern === name || (pattern.endsWith('*') && name.startsWith(pattern.slice(0, -1)) && !controlsPrograms(name));
   const isAllowed = (name: string): boolean => list.some((pattern) => matches(pattern, name));
   const differing = [...values.keys()].filter((name) => environment[name] !== values.get(name));
   const overriding = differing.filter((name) => isAllowed(name) && environment[name] !== undefined);
@@ -43,7 +50,7 @@ export function chooseBuildValues(
       `the build gets the app's ${overriding.join(', ')} instead of the shell's. To choose what it may get, set ${SETTING}`,
     );
   if (allowed === 'public' && withheld.length > 0) {
-    const used = PUBLIC.filter((pattern) => [...values.keys()].some((name) => matches(pattern, name)));
+    const used = publicPatternsOf([...values.keys()]);
     const message = `the build gets only public values, and not the app's ${withheld.toSorted().join(', ')}. List all that it needs in ${SETTING}; ${JSON.stringify(used)} keeps this choice`;
     report({ type: 'warning', message });
   } else if (embedded.length > 0) {

@@ -8,6 +8,7 @@ import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import type { Terms } from '../terms.js';
 import type { AppCommands } from './app-commands.js';
+import type { BuildCommand } from './build-choice.js';
 import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import type { Installation } from './packages.js';
 
@@ -23,17 +24,14 @@ interface BuildOptions extends Session {
 
 /** Builds the workspace dependencies of a project, and then the project. @returns the values that a script has got, if any has run */
 export async function runBuilds(
-  { project, local }: Installation,
+  installation: Installation,
   { values, allowed, commands, environment, ...session }: BuildOptions,
 ): Promise<ReadonlyMap<string, string> | undefined> {
-  const { build, buildSteps: steps, buildWarnings, framework } = commands;
+  const { buildSteps: steps, buildWarnings, framework } = commands;
   buildWarnings.forEach(messagesTo(session.report, 'warning'));
-  const builds = local.flatMap((each) => {
-    const ofDependency = build !== false && Boolean(each.manifest.scripts['build']) && { script: 'build' };
-    const command = each === project ? build : ofDependency;
-    return command === undefined || command === false ? [] : [{ command, cwd: each.directory }];
-  });
+  const builds = listBuilds(installation, commands);
   if (builds.length + steps.length === 0) return undefined;
+  const { project } = installation;
   const passed = chooseBuildValues(values, { allowed, framework }, { ...session, environment });
   // pnpm would otherwise install first if it finds node_modules outdated.
   const env = { ...environment, ...Object.fromEntries(passed), pnpm_config_verify_deps_before_run: 'false' };
@@ -65,6 +63,16 @@ export async function runBuilds(
   }
   return passed;
 }
+
+export const listBuilds = (
+  { project, local }: Installation,
+  { build }: AppCommands,
+): readonly { readonly command: BuildCommand; readonly cwd: string }[] =>
+  local.flatMap((each) => {
+    const ofDependency = build !== false && Boolean(each.manifest.scripts['build']) && { script: 'build' };
+    const command = each === project ? build : ofDependency;
+    return command === undefined || command === false ? [] : [{ command, cwd: each.directory }];
+  });
 
 async function runBuild(
   program: string,

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { relative } from 'node:path';
 import { readPackage } from '#workstation';
-import { rulesOf } from '../earlier/build-rules.js';
 import { TERMS } from '../terms.js';
 import { findEntryPoint } from './entry-point.js';
 
@@ -17,13 +16,13 @@ const directory = writeFiles(createTempDirectory(), {
   'node_modules/tsx/loader.js': '',
 });
 
-const optionsOf = (isOf03 = false) => ({ rules: rulesOf(isOf03 ? 1 : 4), terms: TERMS.command });
+const OPTIONS = { terms: TERMS.command };
 
-function find(start: string, main = 'dist/main.js', given?: string, isOf03 = false) {
+function find(start: string, main = 'dist/main.js', given?: string) {
   const scripts = { start, serve: 'node server', outer: 'yarn serve' };
   const manifest = { main, scripts, dependencies: { next: '*' }, devDependencies: { tsx: '4' } };
   const project = readPackage(writeFiles(directory, { 'package.json': `\uFEFF${JSON.stringify(manifest)}` }));
-  const entry = findEntryPoint(project, given, optionsOf(isOf03));
+  const entry = findEntryPoint(project, given, OPTIONS);
   return { ...entry, module: relative(project.directory, entry.module) };
 }
 
@@ -74,13 +73,6 @@ test('a main that does not exist gives way to the usual names', () => {
   expect(find('', 'index.js').module).toBe('server.js');
 });
 
-test('an app of 0.3.0 keeps its launcher', () => {
-  expect(find('tsx src/index.ts', '', undefined, true)).toMatchObject({
-    module: 'node_modules/tsx/cli.js',
-    args: ['src/index.ts'],
-  });
-});
-
 test.each([
   [{ output: 'export' }, 'out/index.html'],
   [{}, 'node_modules/next/cli.js'],
@@ -93,7 +85,7 @@ test.each([
     '.next/required-server-files.json': JSON.stringify({ config }),
   };
   const project = readPackage(writeFiles(createTempDirectory(), files));
-  expect(relative(project.directory, findEntryPoint(project, undefined, optionsOf()).module)).toBe(module);
+  expect(relative(project.directory, findEntryPoint(project, undefined, OPTIONS).module)).toBe(module);
 });
 
 test('an old export of Next.js is not deployed for want of a start script', () => {
@@ -103,5 +95,5 @@ test('an old export of Next.js is not deployed for want of a start script', () =
     '.next/required-server-files.json': JSON.stringify({ config: {} }),
   };
   const project = readPackage(writeFiles(createTempDirectory(), files));
-  expect(() => findEntryPoint(project, undefined, optionsOf())).toThrow('package.json has no start script');
+  expect(() => findEntryPoint(project, undefined, OPTIONS)).toThrow('package.json has no start script');
 });

@@ -1,7 +1,6 @@
 import { existsSync, realpathSync } from 'node:fs';
 import { dirname, join, posix } from 'node:path';
 import { isWorkspaceRoot, type Package } from '#workstation';
-import type { Rules } from '../earlier/build-rules.js';
 import { appError } from '../errors.js';
 import type { Terms } from '../terms.js';
 import { IN_WORKSPACE, judgeCommand } from './development-servers.js';
@@ -39,7 +38,6 @@ export interface Start {
 interface EntryOptions {
   readonly start?: Start | undefined;
   readonly framework?: Framework | undefined;
-  readonly rules: Rules;
   readonly terms: Terms;
 }
 
@@ -73,10 +71,10 @@ export const findMain = (project: Package): string | undefined =>
     .find((path) => path !== undefined);
 
 /** The directory in which the commands of a project run, relative to it. */
-export function commandDirectory(project: Package, rules: Rules): string {
+export function commandDirectory(project: Package): string {
   const { directory } = findFramework(project) ?? {};
   const isBuilt = directory !== undefined && existsSync(join(project.directory, directory, 'package.json'));
-  return isBuilt && rules.followsFrameworks ? directory : '.';
+  return isBuilt ? directory : '.';
 }
 
 /** Moves a command into the directory that its framework requires, unless it goes there itself. */
@@ -90,10 +88,10 @@ export function inDirectory(step: Step, directory: string): Step {
 export function findEntryPoint(
   project: Package,
   given: string | undefined,
-  { start = readStart(project), framework = findFramework(project), rules, terms }: EntryOptions,
+  { start = readStart(project), framework = findFramework(project), terms }: EntryOptions,
 ): EntryPoint {
   const entry =
-    given === undefined ? chooseEntry(project, framework, { start, rules, terms }) : givenEntry(project, given, terms);
+    given === undefined ? chooseEntry(project, framework, { start, terms }) : givenEntry(project, given, terms);
   const server = findOutput(project, framework?.servers?.(project.directory));
   const needed = Object.entries(framework?.tools ?? {}).filter(([file]) => existsSync(join(project.directory, file)));
   const isBuiltServer = server !== undefined && realpathSync(server) === entry.module;
@@ -111,12 +109,7 @@ function givenEntry({ directory }: Package, path: string, terms: Terms): EntryPo
   return site ?? { ...PLAIN, module: requireFile(directory, given, terms.givenEntry) };
 }
 
-function chooseEntry(
-  project: Package,
-  framework: Framework | undefined,
-  { start, rules, terms }: EntryOptions,
-): EntryPoint {
-  const { followsFrameworks } = rules;
+function chooseEntry(project: Package, framework: Framework | undefined, { start, terms }: EntryOptions): EntryPoint {
   const nameOutput = `Name the server to run, or the directory of the built site, with ${terms.setting('entry')}`;
   const { directory } = project;
   const server = findOutput(project, framework?.servers?.(directory));
@@ -126,15 +119,15 @@ function chooseEntry(
   const site = findSite(directory, pages === undefined || isStale ? [] : [pages]);
   const last = start?.steps.at(-1);
   if (start !== undefined && last !== undefined) {
-    const output = isLauncher(framework, last) && followsFrameworks ? (built ?? site) : undefined;
+    const output = isLauncher(framework, last) ? (built ?? site) : undefined;
     if (output !== undefined) return { ...output, env: last.env };
-    if (followsFrameworks && isForDevelopment(framework, last))
+    if (isForDevelopment(framework, last))
       throw appError(
         'APP_PROJECT_INVALID',
         `${capitalized(start.subject)} runs a development server. ${framework?.advice ?? `${nameOutput}.`}`,
       );
-    const step = inDirectory(last, commandDirectory(project, rules));
-    const command = readNodeCommand(project, step, { subject: start.subject, keepsLauncher: !followsFrameworks });
+    const step = inDirectory(last, commandDirectory(project));
+    const command = readNodeCommand(project, step, start.subject);
     if (command === undefined)
       throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step, nameFile(terms)));
     const warnings = [...command.warnings, ...judgeCommand(project, step, start.subject, nameOutput)];
@@ -142,7 +135,7 @@ function chooseEntry(
   }
   const module = findMain(project);
   const main = module === undefined ? undefined : { ...PLAIN, module };
-  const found = (followsFrameworks ? (built ?? main) : (main ?? built)) ?? site;
+  const found = built ?? main ?? site;
   if (found !== undefined) return found;
   if (framework?.advice !== undefined)
     throw appError(

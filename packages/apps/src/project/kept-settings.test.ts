@@ -10,18 +10,17 @@ const BUILDERS = ['management', 'own', 'other', '', undefined];
 const own = () => Promise.resolve({ AccessorID: 'own' });
 const noToken = () => Promise.reject(Object.create(UnexpectedResponse.prototype) as Error);
 
-async function listTrusted(LeastRules: number | undefined, get: () => Promise<object>): Promise<unknown> {
+async function listTrusted(get: () => Promise<object>): Promise<unknown> {
   const Releases = BUILDERS.map((Builder) => ({ Builder }) as AppRelease);
-  const app = { record: { LeastRules, Releases } } as unknown as AppState;
+  const app = { record: { Releases } } as unknown as AppState;
   const trusts = await readTrust({ get } as unknown as ApiClient, app);
   return [...Releases, undefined].filter(trusts).map((each) => each?.Builder);
 }
 
-test('only what the own token or a management token has built is trusted, if the servers tell', async () => {
-  expect(await listTrusted(1, own)).toStrictEqual(['management', 'own']);
-  expect(await listTrusted(4, noToken)).toStrictEqual(['management']);
-  expect(await listTrusted(undefined, own)).toStrictEqual([...BUILDERS, undefined]);
-  await expect(listTrusted(4, () => Promise.reject(new Error('offline')))).rejects.toThrow('offline');
+test('only what the own token or a management token has built is trusted', async () => {
+  expect(await listTrusted(own)).toStrictEqual(['management', 'own']);
+  expect(await listTrusted(noToken)).toStrictEqual(['management']);
+  await expect(listTrusted(() => Promise.reject(new Error('offline')))).rejects.toThrow('offline');
 });
 
 function jobWith(Version: number, Tags: readonly string[], Value: number, entry: string) {

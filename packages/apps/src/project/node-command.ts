@@ -27,31 +27,27 @@ const FOR_DEVELOPMENT = /^--(?:env-file|watch|inspect)/;
 /** Options that this Node.js may be too old to know, although the nodes do. */
 const OF_LATER_VERSIONS = /^--(?:no-)?experimental-(?:strip-types|transform-types|sqlite)$/;
 
-interface Reading {
-  /** Where the command is written, for messages. */
-  readonly subject: string;
-  /** Whether tsx runs the app in a child process, as it did for releases of 0.3.0. */
-  readonly keepsLauncher: boolean;
-}
-
-/** `undefined` if the step needs a shell, or its program is neither Node.js nor a dependency. */
-export function readNodeCommand(project: Package, step: Step, reading: Reading): NodeCommand | undefined {
+/**
+ * @param subject - where the command is written, for messages
+ * @returns `undefined` if the step needs a shell, or its program is neither Node.js nor a dependency
+ */
+export function readNodeCommand(project: Package, step: Step, subject: string): NodeCommand | undefined {
   const [program = '', ...words] = step.words ?? [];
   const { directory, env } = step;
-  const warnings = step.loader === undefined ? [] : [`${step.loader} in ${reading.subject} is ignored`];
+  const warnings = step.loader === undefined ? [] : [`${step.loader} in ${subject} is ignored`];
   const command = { args: words, env, directory, warnings };
   if (program === 'node' || (program === 'nodemon' && words.length === 1))
-    return readOptions(project, command, reading);
-  const tsx = basename(program) === 'tsx' && !reading.keepsLauncher ? findTsx(project) : undefined;
+    return readOptions(project, command, subject);
+  const tsx = basename(program) === 'tsx' ? findTsx(project) : undefined;
   if (tsx !== undefined) {
     const args = words[0] === 'watch' ? ['--watch', ...words.slice(1)] : words;
-    return { ...readOptions(project, { ...command, args }, reading), loader: tsx };
+    return { ...readOptions(project, { ...command, args }, subject), loader: tsx };
   }
   const module = findProgram(project, programOf(step));
   return module === undefined ? undefined : { ...command, module };
 }
 
-function readOptions(project: Package, command: Omit<NodeCommand, 'module'>, { subject }: Reading): NodeCommand {
+function readOptions(project: Package, command: Omit<NodeCommand, 'module'>, subject: string): NodeCommand {
   const [words, env, warnings] = [[...command.args], { ...command.env }, [...command.warnings]];
   while (words[0]?.startsWith('-') === true) {
     const option = words.splice(0, TAKES_VALUE.test(words[0]) ? 2 : 1);

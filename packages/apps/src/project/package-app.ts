@@ -1,7 +1,6 @@
 import { existsSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { isWithin, relativeName, type Listing, type Package } from '#workstation';
-import type { Rules } from '../earlier/build-rules.js';
 import type { Terms } from '../terms.js';
 import type { AppCommands, Worker } from './app-commands.js';
 import { commandDirectory, findEntryPoint, type EntryPoint } from './entry-point.js';
@@ -25,7 +24,6 @@ export interface PackagedApp {
 
 interface Choices {
   readonly entry: string | undefined;
-  readonly rules: Rules;
   readonly terms: Terms;
   /** Directories of the project that volumes replace. */
   readonly replaced: readonly string[];
@@ -35,12 +33,12 @@ interface Choices {
 
 export function packageApp(installation: Installation, commands: AppCommands, choices: Choices): PackagedApp {
   const { project } = installation;
-  const { rules, terms } = choices;
+  const { terms } = choices;
   const { framework } = commands;
   const inProject = (path: string): string => join(project.directory, path);
-  const directory = commandDirectory(project, rules);
+  const directory = commandDirectory(project);
   const entry = commands.hasWeb
-    ? findEntryPoint(project, choices.entry, { start: commands.start, framework, rules, terms })
+    ? findEntryPoint(project, choices.entry, { start: commands.start, framework, terms })
     : undefined;
   const workers = commands.workers.map((each) => ({ ...each, command: readWorker(project, each, directory) }));
   const lines = [
@@ -50,19 +48,18 @@ export function packageApp(installation: Installation, commands: AppCommands, ch
   ];
   const steps = lines.flatMap((line) => stepsOf(project, line));
 
-  const isBundle = rules.followsFrameworks && entry?.isBuiltServer === true && framework?.isSelfContained === true;
+  const isBundle = entry?.isBuiltServer === true && framework?.isSelfContained === true;
   const hasOptions = choices.hasNodeOptions || entry?.env['NODE_OPTIONS'] !== undefined;
   const links = isBundle ? Object.entries(framework.links?.(relativeName(project.directory, entry.module)) ?? {}) : [];
   const release = listRelease(installation, {
     module: entry?.module ?? workers[0]?.command?.module ?? inProject('package.json'),
     tools: [...(entry?.tools ?? []), ...findTools(project, steps)],
     isSelfContained: (isBundle || entry?.isSite === true) && lines.length === 0 && !hasOptions,
-    unneeded: rules.followsFrameworks ? (framework?.caches ?? []).map(inProject) : [],
+    unneeded: (framework?.caches ?? []).map(inProject),
     replaced: choices.replaced.map((path) => join(project.directory, directory, path)),
     links: links
       .map(([path, target]) => [inProject(path), inProject(target)] as const)
       .filter(([, target]) => existsSync(target)),
-    rules,
   });
   // A project can have the output of an earlier build of the other kind.
   const fits = (path: string): boolean =>

@@ -80,12 +80,9 @@ const OF_TARGET = {
   ),
   buildEnv: setting(
     v.array(matching(/^(?:[A-Za-z_][\w.-]*\*?|\*)$/, 'must be a name, which may end in *'), 'must be a list of names'),
-    'The stored values that the build may get, such as API_URL or VITE_*. A new app has the public ones.',
+    'The stored values that the build may get, such as API_URL or VITE_*. The default is the public ones.',
   ),
-  procfile: setting(
-    FLAG,
-    'Whether the Procfile is followed. The default is true, except for an app that 0.3.0 has deployed.',
-  ),
+  procfile: setting(FLAG, 'Whether the Procfile is followed. The default is true.'),
   ...RESOURCES,
   port: setting(integer(0, 65_535), 'A static port; 0 gives each instance a free one.'),
   privatePort: setting(FLAG, "Whether only the region's machines, such as that of the ingress, reach the instances."),
@@ -107,15 +104,15 @@ const OF_TARGET = {
     'process runs the app without isolation.',
   ),
   run: setting(
-    v.picklist(['program', 'function', ''], 'must be program or function'),
-    'Whether the default export is called.',
+    v.picklist(['program', 'function'], 'must be program or function'),
+    'Whether the default export is called. The default is program, which does not call it.',
   ),
   node: setting(
     v.string('must be a string, such as "24"'),
     'The version of Node.js, such as 24, 22.12.0 or lts/*; empty for that of the nodes.',
   ),
   entry: setting(TEXT, 'The module to run, or the directory of a site.'),
-  legacy: setting(FLAG, 'Whether the entry point and the files are chosen as 0.3.0 did.'),
+  legacy: setting(FLAG, 'No longer a setting: true is refused, and false has no effect.'),
 };
 const TARGET = v.strictObject(OF_TARGET, OBJECT);
 
@@ -143,7 +140,7 @@ export function readPackageSettings(project: Package, target: string | undefined
 }
 
 /** The file, and all that is wrong with its settings. */
-export function settingsProblem({ directory, manifest: { steppe = {} } }: Package): string | undefined {
+function settingsProblem({ directory, manifest: { steppe = {} } }: Package): string | undefined {
   const result = v.safeParse(PACKAGE_SETTINGS, steppe);
   const problems = new Set([
     ...findLists(steppe, 'steppe'),
@@ -157,15 +154,6 @@ export function settingsProblem({ directory, manifest: { steppe = {} } }: Packag
 /** The names of the targets of a project with valid settings. */
 export const targetsOf = ({ manifest: { steppe } }: Package): readonly string[] =>
   isObject(steppe) && isObject(steppe['targets']) ? Object.keys(steppe['targets']) : [];
-
-/** 0.3.0 did not read the key `steppe`, so a project may have data of its own there. Then only valid settings remain. */
-export function withoutOwnData(project: Package): Package {
-  const { steppe = {} } = project.manifest;
-  const entries = isObject(steppe) ? Object.entries(steppe) : undefined;
-  if (entries?.every(([key]) => Object.hasOwn(PACKAGE_SETTINGS.entries, key)) === true) return project;
-  const valid = (entries ?? []).filter(([key, value]) => v.is(PACKAGE_SETTINGS, { [key]: value }));
-  return { ...project, manifest: { ...project.manifest, steppe: Object.fromEntries(valid) } };
-}
 
 /** The schema would take a list for an object with numbered keys. */
 function findLists(value: unknown, path: string): readonly string[] {

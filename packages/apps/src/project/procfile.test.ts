@@ -3,7 +3,7 @@ import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { readProcfile } from './procfile.js';
 
 const read = (text: string, name = 'Procfile') =>
-  readProcfile(writeFiles(createTempDirectory(), { [name]: text }), undefined, true);
+  readProcfile(writeFiles(createTempDirectory(), { [name]: text }), undefined);
 
 test.each([
   '---\nweb: node a.js',

@@ -14,8 +14,8 @@ interface Procfile {
 
 const SPECIAL = ['web', 'release'];
 
-/** @param setting - the value of `procfile` @param isDefault - whether it is followed without that */
-export function readProcfile(directory: string, setting: boolean | undefined, isDefault: boolean): Procfile {
+/** @param setting - the value of `procfile` */
+export function readProcfile(directory: string, setting: boolean | undefined): Procfile {
   const file = join(directory, 'Procfile');
   const unread = (...warnings: readonly string[]): Procfile => ({ commands: {}, warnings });
   if (setting === false) return unread();
@@ -25,10 +25,6 @@ export function readProcfile(directory: string, setting: boolean | undefined, is
       ...misnamed.map((name) => `${name} is not followed, because it is not a file with the exact name Procfile`),
     );
   }
-  if (setting === undefined && !isDefault)
-    return unread(
-      'the Procfile is not followed. To choose, set "procfile" to true or false under "steppe" in package.json',
-    );
 
   const commands = new Map<string, string>();
   const warnings: string[] = [];

@@ -1,7 +1,6 @@
 import type { Environment } from '@steppe/runtime/internal';
 import type { Package, Upload } from '#workstation';
 import type { AppChoice } from '../choice/app-choice.js';
-import type { AppRules } from '../earlier/app-rules.js';
 import type { Session } from '../events.js';
 import type { ShippedHelper } from '../jobs/batch-jobs.js';
 import type { Compiling, Placement } from '../native/fit-release.js';
@@ -58,7 +57,6 @@ export interface ProjectBuild
   /** The state that it was built for. */
   readonly app: AppState;
   readonly project: Package;
-  readonly rules: AppRules;
   readonly framework: Framework | undefined;
   readonly commands: AppCommands;
   readonly packaged: PackagedApp;
@@ -76,8 +74,6 @@ export interface ProjectBuild
   readonly nodeSetting: string | undefined;
   /** The wildcard address of the nodes. */
   readonly host: string;
-  /** Whether its site follows links out of its directory. */
-  readonly followsLinks: boolean;
   readonly commit: string;
   /** The commit of the app, unless this one includes it. */
   readonly replaces: OtherCommit | undefined;

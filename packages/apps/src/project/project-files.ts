@@ -1,7 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { isPrivateName, isWithin, listTree, readPackage, type Listing } from '#workstation';
-import type { Rules } from '../earlier/build-rules.js';
 import { readIgnoreFile, readWanted } from './ignore-file.js';
 import { belongsTo, findLocalData, type LocalData } from './local-data.js';
 
@@ -12,11 +11,11 @@ const PROFILE = /^steppe-(?:cpu|heap)-\d{8}-\d+\./;
 const YARN_FILES = /[\\/]\.yarn[\\/](?:cache|unplugged|releases|install-state\.gz)$/;
 
 export interface OwnFiles extends Listing {
-  /** What belongs to this machine, and was not asked for. It is among the entries only for a release of the old rules. */
+  /** What belongs to this machine, and was not asked for. It is not among the entries. */
   readonly localData: readonly LocalData[];
 }
 
-export interface FileRules extends Pick<Rules, 'filtersFiles'> {
+export interface FileRules {
   /** The directories of the project and its workspace dependencies. */
   readonly packages: readonly string[];
   /** The entry point. */
@@ -28,10 +27,7 @@ export interface FileRules extends Pick<Rules, 'filtersFiles'> {
 }
 
 /** Lists a package's directory, or another path that the user has added, without its installed packages. */
-export function listOwnFiles(
-  path: string,
-  { packages, module, unneeded, replaced, filtersFiles }: FileRules,
-): OwnFiles {
+export function listOwnFiles(path: string, { packages, module, unneeded, replaced }: FileRules): OwnFiles {
   const ignores = packages.map(readIgnoreFile);
   const wants = packages.map(readWanted);
   const isWanted = (each: string): boolean => each === path || wants.some((wanted) => wanted(each));
@@ -43,19 +39,16 @@ export function listOwnFiles(
     PROFILE.test(basename(each)) ||
     isOwnedByManager(each) ||
     replaced.includes(each) ||
-    ((unneeded.includes(each) || (filtersFiles && YARN_FILES.test(each))) && !isWanted(each)) ||
+    ((unneeded.includes(each) || YARN_FILES.test(each)) && !isWanted(each)) ||
     ignores.some((ignored) => ignored(each, isDirectory));
-  // Releases of the old rules never had private files, whatever the ignore file says.
   const listing = statSync(path).isDirectory()
-    ? listTree(path, isIgnored, (each) => filtersFiles && isWanted(each))
+    ? listTree(path, isIgnored, isWanted)
     : listTree(dirname(path), (each) => each !== path, isWanted);
   const found = findLocalData(listing.entries).filter(
     (each) => !isWanted(each.path) && !isPrivateName(basename(each.path)),
   );
   const localData = found.filter((each) => !found.some((other) => other !== each && belongsTo(other, each.path)));
-  const entries = listing.entries.filter(
-    (entry) => !filtersFiles || !localData.some((each) => belongsTo(each, entry.path)),
-  );
+  const entries = listing.entries.filter((entry) => !localData.some((each) => belongsTo(each, entry.path)));
   return { ...listing, entries, localData };
 }
 

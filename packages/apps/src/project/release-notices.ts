@@ -1,6 +1,5 @@
 import { dirname } from 'node:path';
 import { listingText, messagesTo, relativeName } from '#workstation';
-import { judgeUnfiltered } from '../earlier/app-rules.js';
 import type { Report } from '../events.js';
 import { TERMS, type Terms } from '../terms.js';
 import type { LocalData } from './local-data.js';
@@ -11,14 +10,11 @@ const MAX_NAMES = 10;
 export const portIgnored = ({ setting }: Terms): string =>
   `the value for PORT is ignored, because the job sets it; ${setting('port')} chooses a static port`;
 
-interface Subject
-  extends Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'settings' | 'volumes' | 'rules'> {
-  readonly hasNodeOptions: boolean;
-}
+type Subject = Pick<ProjectBuild, 'app' | 'project' | 'packaged' | 'commands' | 'settings' | 'volumes'>;
 
 /** Tells the user what the release runs and contains. */
 export function describeRelease(subject: Subject, report: Report): void {
-  const { project, packaged, commands, settings, volumes, rules } = subject;
+  const { project, packaged, commands, settings, volumes } = subject;
   const terms = TERMS[subject.app.caller];
   const { entry, workers, release } = packaged;
   const say = messagesTo(report, 'notice');
@@ -42,19 +38,15 @@ export function describeRelease(subject: Subject, report: Report): void {
   };
   const [databases, credentials] = [namesOf('database'), namesOf('credentials')];
   const remedy = 'To ship a file, add the line !PATH to .steppeignore';
-  if (rules.filtersFiles) {
-    if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
-    if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
-  } else judgeUnfiltered(rules, { databases, credentials }, terms).forEach(warn);
-  if ((rules.before === undefined || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
+  if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
+  if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
+  if ((subject.app.job === undefined || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
     say(
       'Files that the app writes do not outlast a release. To keep a directory, add it to "volumes" under "steppe" in package.json.',
     );
 
   if (entry === undefined) return;
   if (/^\d/.test(entry.env['PORT'] ?? '')) warn(portIgnored(terms));
-  if (!rules.preparesTasks && subject.hasNodeOptions && 'NODE_OPTIONS' in entry.env)
-    warn('the stored NODE_OPTIONS replaces the options of the start script');
   if (!settings.hasCanary && settings.count === 1)
     warn('with one instance and no canary, the service is down during each update');
 }

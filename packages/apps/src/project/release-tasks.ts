@@ -42,12 +42,12 @@ export function nodeLaunch(layout: Layout, { module, args, env, loader, director
   };
 }
 
-/** @param options - `assets` is the directory of the hashed files */
+/** @param assets - the directory of the hashed files */
 export function siteLaunch(
   layout: Layout,
   { module }: EntryPoint,
   framework: Framework | undefined,
-  { assets, followsLinks }: { readonly assets: string | undefined; readonly followsLinks: boolean },
+  assets: string | undefined,
 ): Launch {
   const site = dirname(module);
   const args = [
@@ -55,7 +55,6 @@ export function siteLaunch(
     inTask(shipped(layout, site)),
     ...(assets === undefined ? [] : [`--assets=${relativeName(site, assets)}`]),
     ...(framework?.hasAllPages === true ? ['--all-pages'] : []),
-    ...(followsLinks ? ['--all-links'] : []),
   ];
   return { module: layout.helper, args, env: {}, workDir: workDirOf(layout) };
 }
@@ -64,10 +63,7 @@ export function siteLaunch(
 export function readWorker(project: Package, { name, run }: Worker, directory: string): NodeCommand | undefined {
   const [step, next] = readLine(project, run);
   if (step === undefined || next !== undefined) return undefined;
-  return readNodeCommand(project, inDirectory(step, directory), {
-    subject: `the process "${name}"`,
-    keepsLauncher: false,
-  });
+  return readNodeCommand(project, inDirectory(step, directory), `the process "${name}"`);
 }
 
 export const shellLaunch = (layout: Layout, line: string): Launch => ({

@@ -2,7 +2,6 @@ import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join, relative } from 'node:path';
 import { readPackage } from '#workstation';
-import { rulesOf } from '../earlier/build-rules.js';
 import { findNativeModules, runsOn } from '../native/native-modules.js';
 import { ReleaseFiles } from '../native/release-files.js';
 import { readInstallation } from './packages.js';
@@ -10,13 +9,12 @@ import { listRelease } from './release.js';
 
 const MANIFEST = { dependencies: { a: '1' }, optionalDependencies: { absent: '1' }, devDependencies: { tool: '1' } };
 
-function list(files: Record<string, string | Uint8Array>, isOf03 = false) {
+function list(files: Record<string, string | Uint8Array>) {
   const own = { 'package.json': JSON.stringify(MANIFEST), 'main.js': '', 'node_modules/tool/package.json': '{}' };
   const project = readPackage(writeFiles(createTempDirectory(), { ...own, ...files }));
   const installation = readInstallation(project);
   const release = listRelease(installation, {
     module: join(project.directory, 'main.js'),
-    rules: rulesOf(isOf03 ? 1 : 4),
   });
   const names = (part: string) =>
     release.parts
@@ -61,11 +59,6 @@ test.each([
   expect(() => list(files)).toThrow(problem);
 });
 
-test('an app of 0.3.0 gets nothing from outside of its package', () => {
-  const files = { 'package.json': '{}', '.steppeignore': '!../absent' };
-  expect(list(files, true).names('app')).toEqual(list({ ...files, '.steppeignore': '' }, true).names('app'));
-});
-
 test('native modules are known by their headers, or else by their manifests', () => {
   const { modules } = list({
     'node_modules/a/package.json': '{ "name": "a", "dependencies": { "b": "1" } }',
@@ -105,12 +98,6 @@ test('the secret of an OAuth client is left out, but not its translation', () =>
     'de.json': '{"client_secret":"Clientgeheimnisse"}',
   };
   expect(list({ 'package.json': '{}', ...files }).localData).toEqual(['a.json']);
-});
-
-test('an app of 0.3.0 keeps them, and they are named', () => {
-  const { names, localData } = list(LOCAL_DATA, true);
-  expect(names('app')).toEqual([...Object.keys(LOCAL_DATA), 'main.js'].toSorted());
-  expect(localData).toEqual(NAMED);
 });
 
 test('.steppeignore adds files and packages back, with their commands', () => {
@@ -164,10 +151,7 @@ test('each kind of database is left out with its journals, but not files that on
   expect(names('app')).toEqual([...Object.keys(kept), 'main.js'].toSorted());
 });
 
-test.each([
-  [false, '.env.public'],
-  [true, '.yarn/cache/a.zip'],
-])('private files, profiles and staged releases stay here (0.3.0: %s)', (isOf03, shipped) => {
+test('private files, profiles and staged releases stay here', () => {
   const files = [
     '.env',
     'api/.env.local',
@@ -178,9 +162,10 @@ test.each([
     '.yarn/cache/a.zip',
     'steppe-heap-20260102-1.heapsnapshot',
   ];
-  const { names } = list(
-    { ...Object.fromEntries(files.map((name) => [name, ''])), 'package.json': '{}', '.steppeignore': '!.env.public' },
-    isOf03,
-  );
-  expect(names('app')).toEqual(['.steppeignore', 'main.js', 'package.json', shipped].toSorted());
+  const { names } = list({
+    ...Object.fromEntries(files.map((name) => [name, ''])),
+    'package.json': '{}',
+    '.steppeignore': '!.env.public',
+  });
+  expect(names('app')).toEqual(['.steppeignore', 'main.js', 'package.json', '.env.public'].toSorted());
 });

@@ -20,7 +20,7 @@ import {
   type Listing,
   type TreeEntry,
 } from '#workstation';
-import { PRESENT_RULES, type Rules } from '../earlier/build-rules.js';
+import { STAGING_IGNORE } from '../earlier/staged-rules.js';
 import { appError } from '../errors.js';
 import { readAdditions } from './ignore-file.js';
 import type { LocalData } from './local-data.js';
@@ -52,11 +52,10 @@ export interface ReleaseOptions {
   readonly replaced?: readonly string[];
   /** Symlinks to add, with their targets. */
   readonly links?: readonly (readonly [path: string, target: string])[];
-  readonly rules?: Rules;
 }
 
 export function listRelease(declared: Installation, options: ReleaseOptions): Release {
-  const { module, tools = [], links = [], rules: { filtersFiles } = PRESENT_RULES } = options;
+  const { module, tools = [], links = [] } = options;
   const { directory, manifest } = declared.project;
   const bare = {
     directory,
@@ -67,16 +66,13 @@ export function listRelease(declared: Installation, options: ReleaseOptions): Re
   const { unneeded = [] } = options;
   const replaced = [...(options.replaced ?? []), ...links.map(([path]) => path)];
   const list = (path: string): OwnFiles =>
-    listOwnFiles(path, { packages: [...packages, path], module, unneeded, replaced, filtersFiles });
+    listOwnFiles(path, { packages: [...packages, path], module, unneeded, replaced });
   const own = packages.map(list);
 
   const hasLoader = [...base.installed.map((each) => each.directory), ...tools].some((path) =>
     TYPESCRIPT_LOADERS.includes(basename(path)),
   );
-  // A file above the former root would move the others, whose paths are in users' job files.
-  const additions = filtersFiles
-    ? [...packages.map(readAdditions), ...(hasLoader ? [findExtended(packages)] : [])]
-    : [];
+  const additions = [...packages.map(readAdditions), ...(hasLoader ? [findExtended(packages)] : [])];
   const further = [...tools, ...findLinkedPackages(own), ...additions.flatMap((each) => each.packages)];
   const installation = further.length === 0 ? base : readInstallation(base.project, further);
   const added = [...installation.local.map((each) => each.directory), ...additions.flatMap((each) => each.paths)];
@@ -171,15 +167,11 @@ function merge(root: string, listings: readonly Listing[]): Listing {
 }
 
 /** Copies the parts of a release into the project, for `job run`. @returns the directory of each part */
-export function stageRelease(
-  parts: ReadonlyMap<string, FileTree>,
-  project: string,
-  gitignore: string,
-): ReadonlyMap<string, string> {
+export function stageRelease(parts: ReadonlyMap<string, FileTree>, project: string): ReadonlyMap<string, string> {
   const staging = join(project, STAGING);
   rmSync(staging, { recursive: true, force: true });
   mkdirSync(staging);
-  writeFileSync(join(staging, '.gitignore'), gitignore);
+  writeFileSync(join(staging, '.gitignore'), STAGING_IGNORE);
   for (const [name, { root, entries }] of parts) {
     for (const entry of entries) {
       const copy = join(staging, name, relativeName(root, entry.path));

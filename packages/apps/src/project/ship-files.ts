@@ -1,5 +1,4 @@
 import { hashTree, hashUnchangedTree, relativeName, uploadSource, type FileTree } from '#workstation';
-import { stagingNote, type AppRules } from '../earlier/app-rules.js';
 import { PREVIOUS_DIRECTORY } from '../jobs/app-runtime.js';
 import { NO_HELPER } from '../jobs/batch-jobs.js';
 import type { Artifact } from '../record/app-spec.js';
@@ -51,13 +50,13 @@ export async function hashFiles(
 }
 
 /** Copies the files into the project, for a job file of the user's. */
-export function stageFiles(subject: Subject, rules: AppRules): ShippedFiles {
+export function stageFiles(subject: Subject): ShippedFiles {
   const { parts } = subject.packaged.release;
   const files = shipsHelper(subject, []) ? listHelper() : undefined;
   const trees = new Map<string, FileTree>(parts);
   if (files !== undefined) trees.set('helper', files);
   if (typeof subject.node?.files === 'object') trees.set('node', subject.node.files);
-  const staged = stageRelease(trees, subject.project.directory, stagingNote(rules));
+  const staged = stageRelease(trees, subject.project.directory);
   const sourceOf = (part: string): string => `./${relativeName('.', staged.get(part) ?? '')}`;
   const helper = files === undefined ? NO_HELPER : { source: sourceOf('helper'), module: files.module };
   return {

@@ -68,35 +68,8 @@ function causesOf(nodes: readonly NodeListStub[]): readonly string[] {
 export function whyNoSandbox({ Drivers }: NodeListStub): string {
   const driver = Drivers['node'];
   if (driver === undefined) {
-    return 'the driver is switched off. Remove "node" from the client option driver.denylist, where the `join` of 0.2.0 has put it, or add it to driver.allowlist; set allowed_isolation = ["sandbox"] in the config of plugin "node"; and restart the agent';
+    return 'the driver is switched off. Remove "node" from the client option driver.denylist, or add it to driver.allowlist; set allowed_isolation = ["sandbox"] in the config of plugin "node"; and restart the agent';
   }
   if (!driver.Detected) return driver.HealthDescription;
-  if (driver.Attributes?.['driver.node.isolation'] === undefined)
-    return 'the agent is older than the sandbox; upgrade it';
   return 'the sandbox needs Linux, cgroups, a Steppe agent that runs as root, and a place in allowed_isolation of plugin "node"';
-}
-
-export const knowsRun = ({ Drivers }: NodeListStub): boolean =>
-  Drivers['node']?.Attributes?.['driver.node.run'] !== undefined;
-
-/** The targets whose driver knows the setting `run`. */
-export function withRunSetting({ isolation, nodes }: Targets, { setting }: Terms): Targets {
-  const able = nodes.filter(knowsRun);
-  if (able.length > 0 || nodes.length === 0) return { isolation, nodes: able };
-  throw appError(
-    'APP_REFUSED',
-    `No node knows the setting run, which needs Steppe 0.4.0. Upgrade a node, or pass ${setting('run', '')}.`,
-  );
-}
-
-/** For the setting `restartUnhealthy`. */
-export function judgeRestarts({ nodes }: Targets): readonly string[] {
-  const unable = nodes.filter(({ Drivers }) => !Drivers['node']?.Attributes?.['driver.node.restart_unhealthy']);
-  const names = unable
-    .slice(0, MAX_NAMED)
-    .map(({ Name }) => Name)
-    .join(', ');
-  return names === ''
-    ? []
-    : [`nodes restart unhealthy instances only with Steppe 0.6.0, so upgrade those such as ${names}`];
 }

@@ -12,8 +12,6 @@ const RUNTIME = v.object({
   /** The `region` and `namespace`, if the user has chosen them. */
   scope: STRINGS,
   isolation: v.string(),
-  /** Whether the app is only for nodes that know the setting `run`. */
-  knowsRun: v.boolean(),
   /** Such as `linux/amd64`; missing for any. */
   platform: v.optional(v.string()),
   /** What the attribute `driver.node.libc` must contain. */
@@ -59,7 +57,7 @@ const SETTINGS = v.object({
   checkTimeoutMs: v.optional(v.number()),
   restartUnhealthy: v.optional(v.boolean()),
   privatePort: v.optional(v.boolean()),
-  /** Missing lets the node decide. Nodes of 0.3.0 refuse the setting. */
+  /** Missing in a stored release that has left the choice to the node. */
   run: v.optional(v.string()),
 });
 
@@ -80,8 +78,6 @@ export const APP_SPEC = v.object({
   target: v.optional(v.string()),
   /** A framework that embeds values in its pages. */
   framework: v.optional(v.string()),
-  /** The version of the rules by which it was built. */
-  rules: v.number(),
 });
 
 export type Strings = Readonly<Record<string, string>>;

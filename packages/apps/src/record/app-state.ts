@@ -12,8 +12,6 @@ export interface AppState {
   readonly record: App;
   /** Chooses the terms of messages. */
   readonly caller: Caller;
-  /** The key for `serversOf`. */
-  readonly servers: 'present' | 'earlier';
   /** The job of that name, even if it is no app. */
   readonly job: Job | undefined;
   /** Its versions, newest first. */
@@ -51,7 +49,6 @@ export const absentApp = (namespace: string, { name, caller }: Pick<AppState, 'n
     SucceededSteps: [],
     CronTasks: [],
   },
-  servers: 'earlier',
   job: undefined,
   versions: [],
   hasFailed: false,

@@ -2,7 +2,6 @@ import { UnexpectedResponse, type ApiClient, type App, type Job } from '@steppe/
 import { statusOf, unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { APP_META, stepId, variablePath } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
-import { recordOfJob } from '../earlier/record-of-job.js';
 import { listAppVolumes, volumePrefix } from '../volumes/volume-names.js';
 import { absentApp, type AppState } from './app-state.js';
 import { isAppJob, readJob } from './deployed-job.js';
@@ -14,12 +13,10 @@ export async function readAppState(client: ApiClient, wanted: Pick<AppState, 'na
   const absent = absentApp(client.namespace, wanted);
   // The job comes first, so that all else is at least as new as the index that a change enforces.
   const job = await readJob(client, name);
-  const [stored, history, variable, volumes] = await Promise.all([
+  const [record, history, variable, volumes] = await Promise.all([
     client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {
-      // An extension that had this code first decides its status.
       if (error instanceof UnexpectedResponse && error.code === 'APP_NOT_FOUND') return absent.record;
-      if (statusOf(error) !== 404) throw error;
-      return undefined;
+      throw error;
     }),
     job && unlessMissing(client.get('/v1/job/{id}/versions', { id: name })),
     client.get('/v1/var/{path}', { path: variablePath(name) }).catch((error: unknown) => {
@@ -30,21 +27,15 @@ export async function readAppState(client: ApiClient, wanted: Pick<AppState, 'na
   ]);
   const versions = history?.Versions ?? [];
   const own = job !== undefined && isAppJob(job) ? job : undefined;
-  const base = stored ?? absent.record;
-  const record =
-    own === undefined || base.Releases.length > 0
-      ? base
-      : await recordOfJob(client, own, versions, { base, isStored: stored !== undefined });
   const items =
     variable && Object.entries<string>(variable.Items ?? {}).map(([key, value]) => [key, new Secret(value)] as const);
-  const step = stored && own && (await readJob(client, stepId(name)));
+  const step = own && (await readJob(client, stepId(name)));
   return {
     ...absent,
     record,
-    servers: stored === undefined ? 'earlier' : 'present',
     job,
     versions,
-    hasFailed: stored !== undefined && endsInFailure(record, step),
+    hasFailed: endsInFailure(record, step),
     spec: own && specOf(record, own),
     items: items && Object.fromEntries(items),
     volumes,

@@ -1,14 +1,14 @@
 import type { App, Job } from '@steppe/api';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { withLaterSettings } from '../earlier/later-settings.js';
 import { specOfJob } from '../earlier/spec-of-job.js';
-import { decodeSpec } from '../earlier/stored-spec.js';
-import type { AppSpec } from './app-spec.js';
+import { APP_SPEC, type AppSpec } from './app-spec.js';
 import { releaseAt } from './app-state.js';
 import { rightsOf } from './job-rights.js';
 
 /** The specification of a version of the service, with the counts that it has. */
 export function specOf(record: App, job: Job): AppSpec {
-  const spec = withLaterSettings(decodeSpec(releaseAt(record, job.Version)?.Spec) ?? specOfJob(job), job);
+  const spec = withLaterSettings(tryDecodeValue(APP_SPEC, releaseAt(record, job.Version)?.Spec) ?? specOfJob(job), job);
   const processes = spec.processes.flatMap((process) => {
     const group = job.TaskGroups?.find(({ Name }) => Name === process.name);
     return group === undefined ? [] : { ...process, count: group.Count ?? 1 };

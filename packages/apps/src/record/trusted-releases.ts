@@ -4,9 +4,8 @@ import type { AppState } from './app-state.js';
 /** Whether a deployment may take something from a release unseen. */
 export type Trust = (release: AppRelease | undefined) => boolean;
 
-/** A deployment trusts what its own token has built, or a management token. Servers of 0.5.0 and earlier do not tell. */
+/** A deployment trusts what its own token has built, or a management token. */
 export async function readTrust(client: ApiClient, { record }: AppState): Promise<Trust> {
-  if (record.LeastRules === undefined) return () => true;
   const trusted = new Set(['management']);
   if (record.Releases.some(({ Builder }) => Builder !== undefined && !trusted.has(Builder))) {
     try {

@@ -1,7 +1,6 @@
 import type { ApiClient, App, JobHealth } from '@steppe/api';
-import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { unlessDenied } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { listAppsOfJobs } from '../earlier/apps-of-jobs.js';
 import { readIngress } from '../ingress/ingress-status.js';
 import { backupProblems, judgeApp, type AppHealth } from './app-health.js';
 import { backupRecordId, backupRecordOf } from './backup-record.js';
@@ -12,12 +11,8 @@ type AppSummary = AppHealth & Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serv
 
 const AT_ONCE = 64;
 
-/** @param clientFor - gives a client for one namespace, since that of `client` may be `*` */
-export async function listApps(
-  client: ApiClient,
-  clientFor: (namespace: string) => ApiClient,
-): Promise<readonly AppSummary[]> {
-  const apps = await listWithoutDomains(client, clientFor);
+export async function listApps(client: ApiClient): Promise<readonly AppSummary[]> {
+  const apps = await listWithoutDomains(client);
   const isVisited = ({ Stopped, Domains }: AppSummary): boolean => !Stopped && Domains.length > 0;
   if (!apps.some(isVisited)) return apps;
   const ingress = await readIngress(client, { namespace: client.namespace });
@@ -27,12 +22,8 @@ export async function listApps(
   });
 }
 
-async function listWithoutDomains(
-  client: ApiClient,
-  clientFor: (namespace: string) => ApiClient,
-): Promise<readonly AppSummary[]> {
-  const records = await unlessMissing(client.get('/v1/steppe/apps', {}));
-  if (records === undefined) return (await listAppsOfJobs(client, clientFor)).map(summaryOf);
+async function listWithoutDomains(client: ApiClient): Promise<readonly AppSummary[]> {
+  const records = await client.get('/v1/steppe/apps', {});
   const byNamespace = new Map<string, Map<string, JobHealth>>();
   for (const job of (await unlessDenied(client.get('/v1/jobs/health', { filter: 'ParentID == ""' }))) ?? [])
     byNamespace.set(job.Namespace, (byNamespace.get(job.Namespace) ?? new Map<string, JobHealth>()).set(job.ID, job));

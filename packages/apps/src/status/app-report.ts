@@ -32,7 +32,7 @@ export async function readAppReport(client: ApiClient, app: AppState): Promise<A
   const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client, { namespace })]);
   const findings = await judgeDomains(ingress, { name, namespace, domains: own.Domains });
   const exposures = await judgePrivatePort(client, job);
-  const isServed = ingress.Namespaces?.includes(namespace) === true;
+  const isServed = ingress.Namespaces.includes(namespace);
   const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
   return {
     status: {

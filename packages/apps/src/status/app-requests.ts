@@ -1,11 +1,11 @@
 // What the ingress has logged of an app's requests.
-import { UnexpectedResponse, type ApiClient, type AppRequests, type AppTraffic } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type AppRequests, type AppTraffic, type IngressStatus } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { appError } from '../errors.js';
-import { readIngress, type IngressView } from '../ingress/ingress-status.js';
+import { readIngress } from '../ingress/ingress-status.js';
 import { requireKnown, type AppState } from '../record/app-state.js';
 
 const NOT_RUNNING = 'the ingress is not running';
@@ -13,7 +13,7 @@ const NOT_RUNNING = 'the ingress is not running';
 /** The figures, or why they are unknown. Without a log, or a route to the app, there is neither. */
 export async function readTraffic(
   client: ApiClient,
-  { RequestLog }: IngressView,
+  { RequestLog }: IngressStatus,
   { name }: AppState,
 ): Promise<{ readonly Traffic: AppTraffic | null; readonly TrafficProblem: string }> {
   if (RequestLog?.Enabled !== true) return { Traffic: null, TrafficProblem: '' };
@@ -40,9 +40,9 @@ export async function readRequests(
   requireKnown(app);
   const { name, namespace } = app;
   const { RequestLog } = await readIngress(client, { namespace, ...options });
-  if (RequestLog === undefined) throw appError('APP_REFUSED', 'the servers need an upgrade for the request log');
   const remedy = `with a management token, run \`steppe ingress enable -namespace=${namespace} -request-log\``;
-  if (!RequestLog.Enabled) throw appError('APP_REFUSED', `the ingress logs no requests of this namespace; ${remedy}`);
+  if (RequestLog?.Enabled !== true)
+    throw appError('APP_REFUSED', `the ingress logs no requests of this namespace; ${remedy}`);
   const id = RequestLog.AllocID;
   if (id === '') throw new Error(NOT_RUNNING);
   return client.get('/v1/steppe/client/ingress/{id}/requests/{app}', { id, app: name, ...range }, options);

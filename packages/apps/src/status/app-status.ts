@@ -4,11 +4,11 @@ import { CRON_PREFIX, cronId, STEP_PART, stepId } from '@steppe/domain/apps/inte
 import { TIME_LIMIT } from '@steppe/domain/internal';
 import { listAddresses } from '../apply/await-rollout.js';
 import { hasEnded } from '../apply/batch-allocation.js';
+import { withCronReleases } from '../earlier/cron-releases.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
 import { noSuchApp, releaseAt, type AppState } from '../record/app-state.js';
 import { runningProcesses } from '../record/deployed-job.js';
 import { specOf } from '../record/release-spec.js';
-import { serversOf } from '../servers/servers-of.js';
 import { problemText, volumeProblem } from '../volumes/own-volumes.js';
 import { keyOf, volumesNamed } from '../volumes/volume-names.js';
 import { listAppAllocations, processOf } from './app-allocations.js';
@@ -45,7 +45,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
     readHealth(client, app),
     spec?.runtime.volumes.length ? readBackupRecord(client, name) : undefined,
   ]);
-  const record = await serversOf(app).completeRecord(client, app, jobs);
+  const record = await withCronReleases(client, app);
   const { Name, Namespace, Stopped, Serving, Domains } = record;
   const instances = allocs.filter((each) => each.JobID === name && !hasEnded(each));
   const mounts = (spec?.runtime.volumes ?? []).map((mount) => ({
@@ -99,7 +99,7 @@ async function readHealth(
   const jobs = new Map<string, JobHealth>();
   for (const id of [name, stepId(name), ...[...crons].map((cron) => cronId(name, cron))]) {
     const health = await unlessMissing(client.get('/v1/job/{id}/health', { id }));
-    if (health?.Reason !== undefined) jobs.set(id, health);
+    if (health !== undefined) jobs.set(id, health);
   }
   return jobs;
 }

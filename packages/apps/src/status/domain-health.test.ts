@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { IngressView } from '../ingress/ingress-status.js';
+import type { IngressStatus } from '@steppe/api';
 import { judgeDomains, withDomains } from './domain-health.js';
 
 const DAY_MS = 86_400_000;
@@ -19,7 +19,12 @@ test.each<[string, string, object, () => Promise<{ fromMs: number; untilMs: numb
   ['an ingress that is down', 'degraded', { Address: '' }, validFor(60)],
   ['a domain of another app', 'degraded', { Domains: [taken] }, validFor(60)],
 ])('an app with %s is %s', async (_, Health, changes, askCertificate) => {
-  const ingress = { Address: '192.0.2.1', Namespaces: ['default'], Domains: [], ...changes } as unknown as IngressView;
+  const ingress = {
+    Address: '192.0.2.1',
+    Namespaces: ['default'],
+    Domains: [],
+    ...changes,
+  } as unknown as IngressStatus;
   const route = { namespace: 'default', name: 'shop', domains: ['a.test'] };
   const findings = await judgeDomains(ingress, route, { askCertificate, isOrderWaiting: async () => false });
   expect(withDomains({ Health: 'healthy', Problems: [] }, findings)).toMatchObject({

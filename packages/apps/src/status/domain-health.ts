@@ -1,8 +1,8 @@
 // Whether visitors reach an app at its domains.
+import type { IngressStatus } from '@steppe/api';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { ingressWarnings } from '../ingress/domain-check.js';
-import type { IngressView } from '../ingress/ingress-status.js';
 import {
   askCertificate,
   certificateProblem,
@@ -23,13 +23,13 @@ const PROBES = { askCertificate, isOrderWaiting };
 
 /** It asks the ingress for each certificate, which can take seconds. */
 export async function judgeDomains(
-  ingress: IngressView,
+  ingress: IngressStatus,
   route: Route,
   probes = PROBES,
 ): Promise<readonly DomainFinding[]> {
   const { namespace, name, domains } = route;
   const isOverShare = leavesOutDomains(ingress, namespace, name);
-  const isUp = ingress.Namespaces?.includes(namespace) === true && ingress.Address !== '';
+  const isUp = ingress.Namespaces.includes(namespace) && ingress.Address !== '';
   const ofCertificates = await mapLimit(isUp ? domains : [], 32, (domain) =>
     judgeCertificate(ingress.Address, domain, isOverShare, probes),
   );

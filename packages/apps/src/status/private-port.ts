@@ -25,7 +25,7 @@ export async function judgePrivatePort(client: ApiClient, job: Job | undefined):
   });
 }
 
-/** Nodes of 0.5.0 record no event, and not every token may read nodes. */
+/** A task can lack the event, as one that has outlived an upgrade does, and not every token may read nodes. */
 async function findProblem(client: ApiClient, { NodeID, TaskStates }: AllocationListStub): Promise<string | undefined> {
   const events = Object.values(TaskStates ?? {}).flatMap(({ Events }) => Events ?? []);
   const last = events.findLast(({ Type }) => Type === PRIVATE_PORTS_EVENT);

@@ -9,9 +9,9 @@ import type { Session } from '../events.js';
 import { constraintsOf, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block } from '../jobs/hcl-text.js';
 import { isFile } from '../project/node-command.js';
+import { updateRecord } from '../record/app-record.js';
 import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { serversOf } from '../servers/servers-of.js';
 import { problemText, volumeProblem } from './own-volumes.js';
 import {
   chooseSource,
@@ -31,8 +31,7 @@ const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|
 
 /** @param volumes - the setting: absolute paths, directories of the project or `~`, by name */
 export function planVolumes(app: AppState, volumes: Strings, project: string, isStaged: boolean): VolumePlan {
-  // The command line of 0.4.0 knows only plain names, and would create such a twin.
-  const isPlain = app.namespace === 'default' || isStaged || !serversOf(app).guardsVolumes;
+  const isPlain = app.namespace === 'default' || isStaged;
   const all = Object.entries(volumes).map(([name, given]) => {
     const path = posix.normalize(given).replace(/\/$/, '');
     if (name.includes('--'))
@@ -130,7 +129,7 @@ export async function ensureVolumes(
     } catch (error) {
       // Names are unique on a node, and a token cannot see those of other namespaces.
       now = await withCurrentVolumes(client, now);
-      if (!serversOf(app).guardsVolumes || !isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
+      if (!isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
       nodeId = await create(await announce(randomSource(planned))).catch(async (second: unknown) => {
         if (!isRefused(second)) throw second;
         await announce(planned);
@@ -142,7 +141,7 @@ export async function ensureVolumes(
     report({ type: 'notice', message });
   }
   now = await withCurrentVolumes(client, now);
-  // Servers without records let two first deployments create one each.
+  // Somebody may have created or deleted a volume meanwhile.
   const [problem] = sources.flatMap((source) => volumeProblem(now, source) ?? []);
   if (problem !== undefined) throw appError('APP_REFUSED', problemText(problem));
   await recordVolumes(client, now, sources);
@@ -167,7 +166,7 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
     ...app.record.Volumes.filter(({ Source, ID }) => ID !== '' && !sources.includes(Source)).slice(0, MAX_FORMER),
   ];
   if (isDeepStrictEqual(Volumes, app.record.Volumes)) return app;
-  await serversOf(app).updateRecord(client, app, { Volumes });
+  await updateRecord(client, app, { Volumes });
   return { ...app, record: { ...app.record, Volumes } };
 }
 

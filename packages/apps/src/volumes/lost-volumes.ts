@@ -5,8 +5,8 @@ import { randomUUID } from 'node:crypto';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { constraintsOf } from '../jobs/app-runtime.js';
+import { readRecord, updateRecord } from '../record/app-record.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { serversOf } from '../servers/servers-of.js';
 import { createVolume, giveUp, withCurrentVolumes } from './app-volumes.js';
 import { isUnfilled, volumeProblem } from './own-volumes.js';
 import { keyOf, volumesNamed } from './volume-names.js';
@@ -37,7 +37,7 @@ export async function replaceLostVolumes(session: Session, app: DeployedApp): Pr
     return [entry, recorded ?? { ...entry, ID: randomUUID() }];
   });
   const Volumes = [...entries, ...app.record.Volumes.filter(({ Source }) => !lost.includes(Source))];
-  await serversOf(app).updateRecord(client, app, { Volumes });
+  await updateRecord(client, app, { Volumes });
   for (const volume of old) await giveUp(session, volume);
   let nodeId = app.volumes?.find(({ Name }) => sources.includes(Name) && !lost.includes(Name))?.NodeID;
   for (const name of lost) {
@@ -58,11 +58,11 @@ export const despiteUnfilled = (app: DeployedApp): DeployedApp =>
 export async function recordFilled({ client }: Session, app: DeployedApp, source: string): Promise<readonly string[]> {
   const [volume] = volumesNamed(app, source);
   // Another restore may have filled another volume meanwhile.
-  const now = withEntries(app, (await serversOf(app).readRecord(client, app))?.Volumes ?? []);
+  const now = withEntries(app, (await readRecord(client, app))?.Volumes ?? []);
   if (volume !== undefined && isUnfilled(now, source)) {
     const entry = { Name: keyOf(source), Source: source, ID: volume.ID, NodeID: volume.NodeID };
     const Volumes = [entry, ...now.record.Volumes.filter(({ Source }) => Source !== source)];
-    await serversOf(app).updateRecord(client, app, { Volumes });
+    await updateRecord(client, app, { Volumes });
   }
   const others = app.spec.runtime.volumes.filter((each) => each.source !== source && isUnfilled(now, each.source));
   return others.map((each) => keyOf(each.source));

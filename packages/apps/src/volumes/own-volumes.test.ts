@@ -16,7 +16,7 @@ const JOB = {
 };
 const ABSENT = absentApp('team', { name: 'shop', caller: 'command' });
 const recorded = (ID: string) => ({ ...ABSENT.record, Volumes: [{ Name: 'data', Source: DATA, ID, NodeID: 'n' }] });
-const appWith = (changes: object): AppState => ({ ...ABSENT, servers: 'present', volumes: [], ...changes });
+const appWith = (changes: object): AppState => ({ ...ABSENT, volumes: [], ...changes });
 const specWith = (source: string, path = 'uploads') =>
   ({
     runtime: {

@@ -5,7 +5,6 @@ import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { isAppJob } from '../record/deployed-job.js';
-import { serversOf } from '../servers/servers-of.js';
 import { TERMS } from '../terms.js';
 import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 
@@ -24,7 +23,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   const restore = `\`steppe app volume restore -new-volumes ${shellWord(keyOf(source))} FILE\``;
   const { deployAnew } = TERMS[app.caller];
   const anew =
-    serversOf(app).keepsStopped && app.spec !== undefined
+    app.spec !== undefined
       ? `To continue from a saved archive, run \`steppe app stop\`, ${restore} and \`steppe app start\`; -backup=latest takes the place of the file. To start without the data, run ${deployAnew}.`
       : `To start without the data, run ${deployAnew}.`;
   if (volume === undefined) {

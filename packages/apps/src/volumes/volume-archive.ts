@@ -9,7 +9,6 @@ import type { Session } from '../events.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
 import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { serversOf } from '../servers/servers-of.js';
 import { listAppAllocations } from '../status/app-allocations.js';
 import { acceptVolume } from '../status/backup-record.js';
 import { readLabel, type Chunks } from './archive-label.js';
@@ -56,7 +55,7 @@ export async function restoreVolume(
   await acceptVolume(session.client, app.name, name);
   return unfilled.length > 0
     ? `The app can start when these are restored too: ${unfilled.join(', ')}.`
-    : `${serversOf(app).commandTo('start', app.name)} starts the app.`;
+    : '`steppe app start` starts the app.';
 }
 
 export const labelOf = (app: Pick<DeployedApp, 'namespace' | 'name'>, name: string): string =>
@@ -74,7 +73,7 @@ async function requireUnused({ client }: Session, app: DeployedApp, own?: string
   if (!(await client.get('/v1/job/{id}', { id: name })).Stop)
     throw appError(
       'APP_REFUSED',
-      `Files cannot be restored under a running app. Stop it with ${serversOf(app).commandTo('stop', name)} first.`,
+      'Files cannot be restored under a running app. Stop it with `steppe app stop` first.',
     );
   for (const { ID, JobID, ClientStatus } of await listAppAllocations(client, name)) {
     if (ID === own || !['pending', 'running'].includes(ClientStatus)) continue;

@@ -95,12 +95,6 @@ test('the first deployment gets the values that were set before it, and none is 
   expect([await shop.values(), await shop.values('shop/cron-sums')]).toEqual([{ A: '1' }, { A: '1' }]);
 });
 
-test('an app is absent whatever status an extension has given the code for that', async () => {
-  const shop = await Shop.create();
-  shop.intercept['GET /v1/steppe/app/shop'] = () => ({ status: 410, headers: { 'X-Steppe-Error': 'APP_NOT_FOUND' } });
-  expect(await shop.run('app env list')).toMatchObject(refusal('has no app "shop"'));
-});
-
 test('unset removes only the named values, restores defaults, and leaves the items to earlier versions', async () => {
   const shop = await Shop.deployed();
   const { Env } = shop.task();

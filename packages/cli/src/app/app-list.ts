@@ -13,9 +13,7 @@ export const appList = defineCommand({
     const chosen = project && namespaceOf(project);
     const flags = { ...given, ...(chosen !== undefined && { namespace: chosen }) };
     const client = createCommandClient({ flags, io });
-    const apps = await withErrorPrefix('Error listing the apps: ', () =>
-      listApps(client, (namespace) => createCommandClient({ flags: { ...flags, namespace }, io })),
-    );
+    const apps = await withErrorPrefix('Error listing the apps: ', () => listApps(client));
     const table = formatTable(
       ['Name', 'Namespace', 'Health', 'Release', 'Domains'],
       apps.map((app) => [

@@ -87,16 +87,6 @@ test('-keep-values names the values that the old code has embedded or lacks', as
   expect((await shop.succeed('app revert -keep-values')).error).toMatch(/version 0 had OLD,[^]*embeds VITE_URL/);
 });
 
-test('on servers without records, -keep-values needs a version', async () => {
-  const shop = await Shop.create();
-  shop.intercept['*'] = ({ path }) => (path.startsWith('/v1/steppe/') ? { status: 404, body: 'Invalid' } : undefined);
-  await shop.succeed('deploy -env-file=-', 'KEY=sesame');
-  const good = await spoil(shop);
-  expect(await shop.run('app revert -keep-values')).toMatchObject(refusal('needs a version'));
-  await shop.succeed('app revert -keep-values 0');
-  expect([codeOf(shop), await shop.values()]).toEqual([good, { KEY: 'rotated' }]);
-});
-
 test('a revert names the values that it changes, and asks in a terminal', async () => {
   const shop = await Shop.deployed();
   await spoil(shop);

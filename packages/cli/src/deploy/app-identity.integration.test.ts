@@ -156,21 +156,9 @@ test('no command takes a job that is not an app, or one that it cannot read', as
 });
 
 test.each([[{ team: 'a', port: 'http' }], ['grass'], [['a']], [null]])(
-  'only an app of 0.3.0 may have %j under steppe',
+  'no command accepts %j under steppe',
   async (data) => {
-    const shop = await Shop.create(data);
-    await expectAllRefuse(shop, '', 'Error in ');
-    await shop.succeed('deploy -legacy');
-    for (const line of ['deploy', 'app status'])
-      expect((await shop.succeed(line)).error).toContain('an app of 0.3.0 ignores this');
-    expect(await shop.run('deploy -legacy=false')).toMatchObject(refusal('Error in '));
-    await shop.configure({}).succeed('deploy -legacy=false');
+    const shop = await Shop.deployed();
     await expectAllRefuse(shop.configure(data), '', 'Error in ');
   },
 );
-
-test('the settings of an app of 0.3.0 still apply, and are checked', async () => {
-  const shop = await Shop.deployed({ team: 'a', legacy: true, count: 2 });
-  expect(shop.group().Count).toBe(2);
-  expect(await shop.configure({ volumes: { data: '..' } }).run('deploy')).toMatchObject(refusal('steppe.volumes.data'));
-});

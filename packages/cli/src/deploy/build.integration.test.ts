@@ -24,12 +24,10 @@ test.each([
   [{ buildEnv: ['VITE_*', 'TAR_*'] }, 'test,,live,,', []],
   [{ buildEnv: ['URL', 'VITE_A', 'TAR_OPTIONS'] }, 'live,,live,,live', ["gets the app's URL instead"]],
   [{ buildEnv: [] }, 'test,,,,', ["does not get the app's VITE_A."]],
-  [{ legacy: true }, 'test,,,,', ["does not get the app's VITE_A."]],
-  [{ legacy: true, buildEnv: ['VITE_A'] }, 'test,,live,,', []],
 ])('with %j, the build gets %s of new and of stored values', async (settings, seen, warnings) => {
   const shop = await create(settings);
   const first = await shop.succeed('deploy -env-file=-', FILE);
-  const second = await shop.configure({ ...settings, legacy: undefined }, MANIFEST).succeed('deploy');
+  const second = await shop.succeed('deploy');
   for (const { error } of [first, second]) {
     expect(error).toContain(`run build got ${seen}.`);
     expect(error.match(/Warning: the build.*/g) ?? []).toEqual(warnings.map((text) => expect.stringContaining(text)));
@@ -71,10 +69,8 @@ test('a token that may not read the values builds without them, and the app keep
   expect(await shop.values()).toEqual({ URL: 'live' });
 });
 
-test('a command of the start script that writes files runs here, except for an app of 0.3.0', async () => {
+test('a command of the start script that writes files runs here', async () => {
   const shop = await create({}, { scripts: { start: 'mkdir made && node server.js' } });
-  await shop.succeed('deploy -legacy');
-  expect(existsSync(`${shop.directory}/made`)).toBe(false);
-  await shop.succeed('deploy -legacy=false');
+  await shop.succeed('deploy');
   expect(existsSync(`${shop.directory}/made`)).toBe(true);
 });

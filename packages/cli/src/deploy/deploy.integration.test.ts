@@ -64,16 +64,7 @@ test('each node has its own reason for lacking the sandbox', async () => {
   await (await shop.server.addNode()).register({ 'driver.node.isolation': undefined });
   const { error } = await shop.run('deploy -output');
   expect(error).toMatch(new RegExp(`On node-${shop.node.id.slice(0, 8)}: the driver is switched off.*driver.denylist`));
-  expect(error).toMatch(/On node-\w+: the agent is older than the sandbox/);
-});
-
-test('beside nodes that refuse the setting run, a job has it only on request, and avoids them', async () => {
-  const shop = await Shop.create();
-  await shop.node.register({ 'driver.node.run': undefined });
-  expect(await shop.run('deploy -output -run=program')).toMatchObject(refusal('needs Steppe 0.4.0'));
-  await shop.server.addNode();
-  expect((await shop.succeed('deploy -output')).out).not.toMatch(/\brun\b *[=}]/);
-  expect((await shop.succeed('deploy -output -run=program')).out).toMatch(/attr\.driver\.node\.run.*run += "program"/s);
+  expect(error).toMatch(/On node-\w+: the sandbox needs Linux/);
 });
 
 test('a conflict on the variable shows no values', async () => {
@@ -140,21 +131,10 @@ test.each([
   const addon = Buffer.concat([Buffer.from(`7f454c460201${'00'.repeat(12)}3e00`, 'hex'), Buffer.from(`${symbols}\0`)]);
   const shop = await Shop.create();
   writeFiles(shop.directory, { 'a.node': addon });
-  const node = { 'cpu.arch': 'amd64', 'driver.node.version': '24.1.0', 'driver.node.modules': undefined };
+  const node = { 'cpu.arch': 'amd64', 'driver.node.version': '24.1.0', 'driver.node.modules': '137' };
   await shop.node.register({ ...node, 'driver.node.libc': undefined, ...attributes });
   const { error } = await shop.run('deploy -output');
   expect(/native module shop (.*)/.exec(error)?.[1]).toEqual(problem && expect.stringContaining(problem));
-});
-
-test('an app that 0.3.0 has deployed keeps its database until it opts in', async () => {
-  const shop = await Shop.create();
-  await shop.succeed('deploy -legacy');
-  await shop.server.forgetApps();
-  shop.write({ 'app.db': 'SQLite format 3\0' });
-  expect((await shop.succeed('deploy -output')).error).toMatch(/each release replaces .*app\.db[^]*-legacy=false/);
-  expect(staged(shop)).toContain('app.db');
-  expect((await shop.succeed('deploy -output -legacy=false')).error).toMatch(/leaves out .*app\.db/);
-  expect(staged(shop)).not.toContain('app.db');
 });
 
 test('-output prints every job and volume of an app, and flags override its settings', async () => {

@@ -2,14 +2,10 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, writeNodeMirror } from '@steppe/testing';
 import { createHash } from 'node:crypto';
-import { rmSync } from 'node:fs';
 import { Readable } from 'node:stream';
 import { gzipSync } from 'node:zlib';
 import { refusal, Shop } from '../testing/shop.js';
 
-const BUILD = { scripts: { build: 'any' } };
-const ECHO = { build: 'echo "got $URL."' };
-const KEY = { 'key.pem': '-----BEGIN PRIVATE KEY-----' };
 const mirror = writeNodeMirror([{ version: '24.1.0', platforms: ['linux-arm64'] }]);
 
 async function create(settings: object = {}, manifest: object = {}): Promise<Shop> {
@@ -18,52 +14,6 @@ async function create(settings: object = {}, manifest: object = {}): Promise<Sho
   await shop.useToken();
   return shop;
 }
-
-/** Leaves only a job that claims these rules. The servers attest earlier ones only for a job that an earlier leader has stored. */
-async function claim(shop: Shop, rules: string | undefined, { isEarlier = false, isApp = true } = {}): Promise<void> {
-  const Meta = { ...(isApp && { steppe_deploy: 'true' }), ...(rules !== undefined && { steppe_deploy_rules: rules }) };
-  const Job = { ...shop.job(), Meta };
-  await shop.purge('shop');
-  await shop.api.put('/v1/jobs', {}, { Job });
-  await shop.server.settle();
-  if (isEarlier) await shop.server.forgetApps();
-}
-
-test.each([
-  [2, '3', 'got live.'],
-  [4, '3', 'got .'],
-  [4, undefined, 'got .'],
-  [2, '4', 'got .'],
-])('if the servers attest the rules %i and the job claims %s, the build has "%s"', async (least, rules, seen) => {
-  const shop = await create(ECHO, BUILD);
-  await shop.succeed('deploy -env-file=-', 'URL=live');
-  await claim(shop, rules, { isEarlier: least === 2 });
-  expect((await shop.record()).LeastRules).toBe(least);
-  expect((await shop.succeed('deploy')).error).toContain(seen);
-});
-
-test('only an app that the servers know from 0.3.0 gets the keys of this machine', async () => {
-  const shop = await create();
-  await shop.succeed('deploy');
-  await claim(shop, undefined);
-  expect(await shop.write(KEY).run('deploy')).toMatchObject(refusal('key.pem. Pass -legacy=false'));
-  await shop.server.forgetApps();
-  expect((await shop.succeed('deploy')).error).toContain('a key or token is in key.pem');
-});
-
-test('for a job file, the staged files attest the rules, and a job does not', async () => {
-  const shop = await Shop.create(ECHO, BUILD);
-  await shop.succeed('deploy -env-file=-', 'URL=live');
-  await claim(shop, '3', { isApp: false });
-  for (const _ of [1, 2]) expect((await shop.succeed('deploy -output')).error).toContain('got .');
-  expect((await shop.succeed('deploy -output -env-file=-', 'URL=live')).error).toContain('got live.');
-  shop.write({ '.steppe-release/.gitignore': '# Written by steppe deploy -output.\n*\n' });
-  for (const _ of [1, 2]) expect((await shop.succeed('deploy -output')).error).toContain('got live.');
-  await claim(shop, undefined, { isApp: false });
-  rmSync(`${shop.directory}/.steppe-release`, { recursive: true });
-  await shop.succeed('deploy -output');
-  expect(await shop.write(KEY).run('deploy -output')).toMatchObject(refusal('Pass -legacy=false'));
-});
 
 test('tags and a port count only if the job has them, and a deployment names those of another token', async () => {
   const shop = await create();
@@ -142,17 +92,4 @@ test('the output of a pre-deploy step is only text', async () => {
   shop.node.logs = { stdout: '\u001b[31mred\u001b[2J', stderr: '\u001b[31mred\u001b[2J' };
   const { out, error } = await shop.succeed('deploy');
   for (const text of [out, error]) expect(text).toContain('red\\u001b[2J');
-});
-
-test.each([
-  [4, 'follows no link', false],
-  [2, 'publishes files outside', true],
-])('with the rules %i, a site that has a link out of its directory %s', async (least, text, follows) => {
-  const shop = await create({ entry: 'dist' });
-  await shop.write({ 'dist/index.html': '', 'dist/page.html': '-> index.html' }).succeed('deploy');
-  await claim(shop, '3', { isEarlier: least === 2 });
-  expect((await shop.write({ 'dist/out': '-> ../server.js' }).succeed('deploy')).error).toMatch(
-    new RegExp(`${text}.*: dist/out\n`),
-  );
-  expect(JSON.stringify(shop.task().Config).includes('--all-links')).toBe(follows);
 });

@@ -35,8 +35,8 @@ test.each([
   expect(shop.changes).toEqual([]);
 });
 
-test('a program gets no leniency for an app of 0.3.0, and clear refusals of odd arguments', async () => {
-  const shop = await Shop.deployed({ legacy: true });
+test('a program gets clear refusals of odd arguments', async () => {
+  const shop = await Shop.deployed();
   const values = { N: 1 as never };
   await expect(deploy(shop, 'shop', { values })).rejects.toMatchObject(refused('APP_SETTING_INVALID', 'be a string'));
   const app = await readApp(shop.client(), 'shop');
@@ -44,7 +44,7 @@ test('a program gets no leniency for an app of 0.3.0, and clear refusals of odd 
   expect(() => planChange(app, { kind: 'values', unset: 'KEY' as never })).toThrow('"unset" must be a list');
   await shop.succeed('app scale 2');
   await expect(applyPlan(shop.client(), planChange(app, { kind: 'restart' }))).rejects.toThrow('call readApp again');
-  shop.configure({ legacy: true, memroy: 512 });
+  shop.configure({ memroy: 512 });
   await expect(deploy(shop, 'shop', {})).rejects.toMatchObject(refused('APP_PROJECT_INVALID', 'steppe.memroy'));
 });
 

@@ -31,7 +31,7 @@ test('all jobs of an app have its Node.js, and avoid nodes that cannot run it', 
   for (const id of ['shop', 'shop/release', 'shop/cron-sums']) {
     expect(versionOf(shop, id)).toBe('24.2.0');
     expect(JSON.stringify(shop.task(id).Artifacts)).toContain('node-v24.2.0-linux-arm64');
-    expect(JSON.stringify(shop.job(id).Constraints)).toMatch(/arm64.*glibc.*driver\.node\.executable/);
+    expect(JSON.stringify(shop.job(id).Constraints)).toMatch(/arm64.*glibc/);
   }
 });
 
@@ -66,15 +66,14 @@ test('an app ignores nonsense in .nvmrc, and follows a later version', async () 
   expect(versionOf(shop)).toBe('24.2.0');
 });
 
-test.each(['-node=', '-legacy'])('an app with %s keeps the Node.js of the nodes', async (flag) => {
+test('an app with an empty -node keeps the Node.js of the nodes', async () => {
   const shop = await create();
-  await shop.succeed(`deploy ${flag}`);
+  await shop.succeed('deploy -node=');
   const result = await shop.configure({}, NEEDS_24).succeed('deploy');
   expect([result.error, versionOf(shop)]).toEqual([expect.stringContaining('>=24, but nodes run 20.20.2'), undefined]);
 });
 
 test.each<[string, (shop: Shop) => unknown]>([
-  ['Steppe 0.5.0', (shop) => shop.node.register({ 'driver.node.executable': undefined })],
   ['glibc 2.28', (shop) => shop.node.register({ 'driver.node.libc': 'glibc 2.27' })],
   ['STEPPE_NODE_MIRROR', (shop) => (shop.environment['STEPPE_NODE_MIRROR'] = createTempDirectory())],
   ['the sandbox', (shop) => shop.configure({ isolation: 'process' }, NEEDS_24)],

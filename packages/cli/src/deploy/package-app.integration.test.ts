@@ -20,9 +20,6 @@ test('a standalone build has its assets and no cache, and its dependencies only 
   const all = [asset, cache, next];
   expect(await shipped(shop, all)).toEqual([asset]);
   expect(await shipped(shop.configure({ release: 'a' }, manifest), all)).toEqual([asset, next]);
-  expect(await shipped(shop.configure({}, manifest), all, '-legacy')).toEqual([cache, next]);
-  // The staged files record the rules for a job file that is not registered yet.
-  expect(await shipped(shop, all)).toEqual([cache, next]);
 });
 
 test('a loader that a script names goes along, with the configurations that it reads', async () => {

@@ -89,14 +89,3 @@ test('only uploads are carried over as earlier assets', async () => {
   await shop.write({ 'dist/assets/a.js': '' }).succeed('deploy');
   expect(JSON.stringify(shop.task())).not.toContain('example.com');
 });
-
-test('a job that turns into one of 0.3.0 does not get the keys of this machine', async () => {
-  const shop = await Shop.deployed();
-  await shop.edit((job) => (job.Meta = { steppe_deploy: 'true' }));
-  await shop.succeed('deploy');
-  const result = await shop.write({ 'key.pem': '-----BEGIN PRIVATE KEY-----' }).run('deploy');
-  expect(result).toMatchObject(refusal('key.pem. Pass -legacy=false'));
-  expect(result.requests.filter(({ method }) => method !== 'GET')).toEqual([]);
-  expect((await shop.succeed('deploy -legacy')).error).toContain('a key or token is in key.pem');
-  expect((await shop.succeed('deploy -legacy=false')).error).toContain('leaves out files with a key or token: key.pem');
-});

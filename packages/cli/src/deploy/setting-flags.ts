@@ -22,8 +22,7 @@ export const SETTING_FLAGS = {
   isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
   run: {
     kind: 'string',
-    usage:
-      'program, function to call the default export, or empty to let the node decide; initially program for most apps',
+    usage: 'program, or function to call the default export; initially program',
   },
   node: {
     kind: 'string',
@@ -36,7 +35,7 @@ export const SETTING_FLAGS = {
   },
   legacy: {
     kind: 'bool',
-    usage: 'choose the entry point and the files as 0.3.0 did; initially true for an app that it has deployed',
+    usage: 'no longer a setting: true is refused, and false has no effect',
   },
 } as const satisfies FlagTable;
 

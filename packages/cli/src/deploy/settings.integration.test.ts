@@ -38,7 +38,7 @@ test('an app without settings has the documented defaults', async () => {
     Secrets: [{ Path: VALUES, Config: { error_on_missing_key: true } }],
     Env: { NODE_ENV: 'production', HOST: '0.0.0.0', PORT: '${NOMAD_PORT_http}', HOME: '${NOMAD_ALLOC_DIR}/data' },
   });
-  expect(shop.job().Constraints?.map(({ RTarget }) => RTarget)).toEqual(['sandbox', 'program']);
+  expect(shop.job().Constraints?.map(({ RTarget }) => RTarget)).toEqual(['sandbox']);
 });
 
 test('flags at their limits last until others replace them, and so do scaled counts', async () => {
@@ -51,7 +51,7 @@ test('flags at their limits last until others replace them, and so do scaled cou
     changes: [],
     error: expect.stringContaining('keeps running without isolation'),
   });
-  await shop.succeed('deploy -count=2 -port=0 -tag= -check-path= -isolation=sandbox -run= -entry=');
+  await shop.succeed('deploy -count=2 -port=0 -tag= -check-path= -isolation=sandbox -run=program -entry=');
   expect(shop.group()).toMatchObject({
     Count: 2,
     Networks: [{ DynamicPorts: [{}] }],
@@ -61,6 +61,7 @@ test('flags at their limits last until others replace them, and so do scaled cou
     isolation: 'sandbox',
     heartbeat: '1s',
     module: 'local/app/server.js',
+    run: 'program',
     work_dir: '${NOMAD_TASK_DIR}/app',
   });
 });
@@ -112,16 +113,6 @@ test('a job that -force replaces passes on its values, but no settings', async (
     Tasks: [{ Config: { isolation: 'sandbox' }, Env: { HOST: '0.0.0.0' } }],
   });
   expect(await shop.values()).toEqual({ KEY: 'sesame' });
-});
-
-test('an app of 0.3.0 keeps its environment', async () => {
-  const shop = await Shop.create(
-    { legacy: true, isolation: 'process' },
-    { scripts: { start: 'node --no-warnings server.js' } },
-  );
-  expect((await shop.succeed('deploy -env-file=-', 'NODE_OPTIONS=a')).error).toContain('NODE_OPTIONS replaces');
-  const { HOME, HOST, NODE_OPTIONS } = shop.task().Env ?? {};
-  expect([HOME, HOST, NODE_OPTIONS]).toEqual([undefined, undefined, expect.stringMatching(/^\$\{secret/)]);
 });
 
 test('a release has the hashed files of the three before it', async () => {
@@ -204,31 +195,20 @@ describe('the setting run', () => {
     expect(runs(await Shop.deployed(ALL_PARTS))).toEqual(['program', 'program', 'program', 'program']);
   });
 
-  test.each([false, true])(
-    'it needs all nodes, and an existing app does not get it later (hidden: %s)',
-    async (isHidden) => {
-      const shop = await Shop.create(CRON);
-      const other = await shop.server.addNode();
-      if (isHidden) shop.intercept['GET /v1/nodes'] = denied;
-      else await other.register({ 'driver.node.run': undefined });
-      await shop.succeed('deploy');
-      delete shop.intercept['GET /v1/nodes'];
-      await other.register({ 'driver.node.run': 'program,function' });
-      await shop.succeed('deploy');
-      expect(runs(shop)).toEqual([undefined, undefined]);
-    },
-  );
-
   test.each([
-    ['', {}, undefined],
-    ['', { start: 'node server.js' }, 'program'],
-    ['-entry=server.js', { start: 'node server.js' }, undefined],
-    ['-legacy', { start: 'node server.js' }, undefined],
-    ['-run=', { start: 'node server.js' }, undefined],
-  ])('a module with an export, %j and the scripts %j gets %s', async (flag, scripts, run) => {
+    ['', {}, 'program', true],
+    ['', { start: 'node server.js' }, 'program', false],
+    ['-entry=server.js', { start: 'node server.js' }, 'program', true],
+    ['-run=function', {}, 'function', false],
+  ])('a module with an export, %j and the scripts %j gets %s (warning: %s)', async (flag, scripts, run, warns) => {
     const shop = await Shop.create({}, { scripts });
-    await shop.write({ 'server.js': 'module.exports = () => {};' }).succeed(`deploy ${flag}`);
-    expect(runs(shop)).toEqual([run]);
+    const { error } = await shop.write({ 'server.js': 'module.exports = () => {};' }).succeed(`deploy ${flag}`);
+    expect([runs(shop), error.includes('deploy with -run=function')]).toEqual([[run], warns]);
+    expect((await shop.succeed('deploy')).error).not.toContain('-run');
+  });
+
+  test('it cannot be left to the node', async () => {
+    expect(await (await Shop.create()).run('deploy -run=')).toMatchObject(refusal('-run must be program or function'));
   });
 
   test('a command for the shell is never a function', async () => {

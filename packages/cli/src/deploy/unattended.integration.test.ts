@@ -13,9 +13,8 @@ test('a new app restarts unhealthy instances, and the choice lasts', async () =>
   );
   await shop.write({ 'server.js': '// 2' }).succeed('deploy');
   expect(restarts(shop)).toBe(false);
-  expect((await shop.configure({ restartUnhealthy: true }).succeed('deploy')).error).toContain('so upgrade those');
-  await shop.node.register({ 'driver.node.restart_unhealthy': '1' });
-  expect([(await shop.succeed('deploy')).error.includes('upgrade'), restarts(shop)]).toEqual([false, true]);
+  await shop.configure({ restartUnhealthy: true }).succeed('deploy');
+  expect(restarts(shop)).toBe(true);
 });
 
 test('a job file of the user gets those restarts only on request', async () => {

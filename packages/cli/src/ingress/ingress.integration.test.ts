@@ -286,7 +286,7 @@ describe('ingress enable', () => {
         NodeResources: { Memory: { MemoryMB: 16_000 } },
         Attributes: { 'driver.node.isolation': 'sandbox' },
       }),
-      ...(Versions[0] && { '*': {} }),
+      '*': {},
     });
     expect(group?.Tasks?.[0]?.Resources).toMatchObject({ MemoryMB });
   });
@@ -342,7 +342,6 @@ describe('ingress enable', () => {
         ...nodeWith({ Drivers: ENGINES }),
         [`GET ${JOB}`]: version(['default'], {}, earlier),
         [`GET ${JOB}/allocations`]: [],
-        'GET /v1/steppe/ingress': fails(404),
         'GET /v1/nodes': [],
         [`GET ${JOB}-trial/allocations`]: [{ ID: 't', CreateIndex: 1, ClientStatus: 'complete' }],
         [`GET ${JOB}-trial/evaluations`]: [],
@@ -381,7 +380,6 @@ describe('ingress enable', () => {
     ])('-request-log finds Traefik %s, and ends with %d', async (release, code, error) => {
       const script = {
         ...nodeWith({ Attributes: { 'driver.node.isolation': 'sandbox' } }),
-        'GET /v1/steppe/ingress': { RequestLog: null },
         'GET /v1/client/fs/logs/t': () => ({ body: `Version:      ${release}\n` }),
         'PUT /v1/jobs': { EvalID: '', JobModifyIndex: 1 },
       };
@@ -474,13 +472,13 @@ describe('ingress disable', () => {
   });
 
   test.each([
-    [{}, ['traefik', 'issuer', 'controller', 'wait']],
-    [{ isIssuer: true }, ['traefik', 'controller', 'wait']],
-  ])('keeps the tasks that a controller with %j needs', async (changes, tasks) => {
+    [{}, false],
+    [{ isIssuer: true }, true],
+  ])('with a controller that has %j, whether it stays is %s', async (changes, stays) => {
     const controller = { source: 'upload::x', module: 'main.mjs', ...changes };
-    const { group } = await run('disable', ['-detach'], [version(BOTH, {}, { controller })]);
-    expect(group?.Tasks?.map(({ Name }) => Name)).toEqual(tasks);
-    expect(JSON.stringify(group).includes('encodeQuerySemicolons')).toBe(!tasks.includes('issuer'));
+    const { group, error } = await run('disable', ['-detach'], [version(BOTH, {}, { controller })], { '*': {} });
+    expect(group?.Tasks?.map(({ Name }) => Name)).toEqual(['traefik', 'controller', 'wait']);
+    expect([JSON.stringify(group).includes('upload::x'), error.includes('restarts')]).toEqual([stays, !stays]);
   });
 
   test('keeps the memory, and lets a controller write only certificates', async () => {

@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
+import { APP_NOTES } from './app-notes.js';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
@@ -20,7 +21,7 @@ export interface Machine {
 }
 
 /** The most harmful are first. */
-export const JOB_NOTES: readonly Note<Job>[] = [RUN_NOTE];
+export const JOB_NOTES: readonly Note<Job>[] = [RUN_NOTE, ...APP_NOTES];
 
 /** The most harmful are first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [PROXY_NOTE];

@@ -8,7 +8,7 @@ export const APP_META = {
   entry: 'steppe_deploy_entry',
   /** Present and empty if the user has chosen the Node.js of the nodes. */
   node: 'steppe_deploy_node',
-  /** Missing while the entry point and the files are chosen as 0.3.0 did. */
+  /** One of {@link BUILD_RULES}. */
   rules: 'steppe_deploy_rules',
   framework: 'steppe_deploy_framework',
   /** The version of the helper, if that answers requests. */
@@ -95,7 +95,7 @@ export function splitJobId(id: string): { readonly app: string; readonly part: s
 /** Whether a job belongs to the app that its ID names. */
 export const isAppPart = ({ id, meta }: MarkedJob): boolean => meta[APP_META.app] === splitJobId(id).app;
 
-/** The versions of the rules by which a project is built. An app keeps those of its first release. */
+/** Marks of the rules by which stored releases were built. New ones have the last, without which 0.6.0 would take them for old. */
 export const BUILD_RULES = {
   /** 0.3.0, whose jobs do not name them. */
   legacy: 1,
@@ -105,5 +105,11 @@ export const BUILD_RULES = {
   recorded: 3,
   present: 4,
 } as const;
+
+export function buildRulesOf(meta: MarkedJob['meta'] | null | undefined): number {
+  const mark = meta?.[APP_META.rules];
+  if (mark === undefined) return BUILD_RULES.legacy;
+  return [BUILD_RULES.present, BUILD_RULES.recorded].find((each) => Number(mark) >= each) ?? BUILD_RULES.earlier;
+}
 
 export const namesBuildRules = ({ meta }: Pick<MarkedJob, 'meta'>): boolean => meta[APP_META.rules] !== undefined;

@@ -6,6 +6,7 @@
 export {
   APP_META,
   BUILD_RULES,
+  buildRulesOf,
   COMMAND_PART,
   CRON_PREFIX,
   cronId,

@@ -13,6 +13,7 @@ const instance = (Port: number, changes = {}) => ({
   Canary: false,
   JobVersion: 0,
   Tags: [...routeTags(ROUTE)],
+  OwnPorts: [Port],
   ...changes,
 });
 const tableOf = (Instances: Instance[], more = {}) => ({
@@ -75,8 +76,7 @@ test.each([
   [{ OwnPorts: [8] }, ['http.services.s.loadbalancer.server.port=8'], true],
   [{ OwnPorts: [], OwnsAddress: true }, [], true],
   [{ OwnPorts: [9], Address: 'localhost' }, [], false],
-  [{ Address: '127.0.0.1' }, [], false],
-  [{ Address: '::ffff:127.0.0.1' }, [], false],
+  [{ OwnPorts: undefined }, [], false],
   [{ Port: 4680 }, [], false],
 ])('whether the instance %j with the tags %j is published without trust: %j', (changes, tags, isPublished) => {
   const table = tableOf([], { Services: [service('b', tags, changes)] });
@@ -157,7 +157,9 @@ test.each([
       ],
       more,
     );
-  const Instances = [tagged('old'), tagged('new', { ...changes, Port: 10 })].flatMap((each) => each.Instances);
+  const Instances = [tagged('old'), tagged('new', { ...changes, Port: 10, OwnPorts: [10] })].flatMap(
+    (each) => each.Instances,
+  );
   const table = { ...tableOf([]), Apps: [], Services: [{ ...tagged(''), Instances }] };
   expect(textOf(table).match(/headers\.v=\w+/g)).toEqual([`headers.v=${value}`]);
   expect(entriesOf(table)).toHaveLength(2);

@@ -104,12 +104,11 @@ export function catalogOf(
 }
 
 function readSources(table: RouteTable, warn: (problem: string) => void): ReadonlyMap<string, readonly Source[]> {
-  const nodeAddresses = new Set(table.NodeAddresses);
   const apps = groupBy(table.Apps, ({ Namespace }) => Namespace);
   const services = groupBy(table.Services, ({ Namespace }) => Namespace);
   return new Map(
     Array.from(new Set([...apps.keys(), ...services.keys()]), (namespace) => {
-      const context = { trust: termsIn(table, namespace).Trust, nodeAddresses, warn };
+      const context = { trust: termsIn(table, namespace).Trust, warn };
       const own = apps.get(namespace) ?? [];
       try {
         const others = (services.get(namespace) ?? []).flatMap((service) => sourcesOfService(service, context));

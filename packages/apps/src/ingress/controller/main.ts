@@ -5,20 +5,16 @@ import { silentLogger, SystemClock, type LogFields, type Logger } from '@steppe/
 import { httpRequest } from '@steppe/runtime/http/internal';
 import { rateLimitedLogger, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import * as v from 'valibot';
-import { ACCESS_LOG_SOCKET, ACME_CA_FILE, CATALOG_SOCKET, VOLUME_DIRECTORY } from '../layout.js';
-import type { AcmeSettings } from './acme-client.js';
+import { ACCESS_LOG_SOCKET, ACME_CA_FILE, CATALOG_SOCKET } from '../layout.js';
 import { Controller } from './controller.js';
 import { createDefaultCertificate } from './proxy-config.js';
 import { RequestLogServer } from './request-log-server.js';
 import { RequestLog } from './request-log.js';
-import { readOrEmpty, readState, writeState } from './state-file.js';
+import { readOrEmpty } from './state-file.js';
 
-const SETTINGS_FILE = `${VOLUME_DIRECTORY}/acme-settings.json`;
 const clock = new SystemClock();
 const {
   NOMAD_UNIX_ADDR: address,
-  NOMAD_PORT_issuer: issuerPort,
   ACME_SERVER: server = '',
   ACME_EMAIL: email = '',
   REQUEST_LOG_QUEUE: exportQueue,
@@ -27,19 +23,6 @@ const {
 function log(message: string, fields: LogFields = {}): void {
   const details = JSON.stringify(fields, (_, value: unknown) => (value instanceof Error ? errorMessage(value) : value));
   process.stdout.write(`${new Date(clock.now()).toISOString()} ${message} ${details}\n`);
-}
-
-/** `ingress allow` and `disable` of 0.5.0 put this program into a job that gives the address and the CA only to its issuer. */
-function loadAcmeSettings(): AcmeSettings {
-  const given = { email, ca: readOrEmpty(`/${ACME_CA_FILE}`) };
-  if (issuerPort !== undefined)
-    return { server, ...(readState(SETTINGS_FILE, v.object({ email: v.string(), ca: v.string() })) ?? given) };
-  try {
-    writeState(SETTINGS_FILE, given);
-  } catch (error) {
-    log('failed to save the settings', { error });
-  }
-  return { server, ...given };
 }
 
 /** The routes do not depend on it, so a failure is only logged. */
@@ -68,7 +51,7 @@ if (process.argv[2] === 'wait') {
   const requests = exportQueue === undefined ? undefined : startRequestLog(logger);
   void createDefaultCertificate(clock.now()).then((defaultCertificate) =>
     new Controller(
-      { acme: loadAcmeSettings(), defaultCertificate },
+      { acme: { server, email, ca: readOrEmpty(`/${ACME_CA_FILE}`) }, defaultCertificate },
       { client: createClient({ address }), clock, logger, requests },
     ).start(),
   );

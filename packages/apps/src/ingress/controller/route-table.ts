@@ -8,7 +8,7 @@ const INSTANCE = v.object({
   Canary: v.boolean(),
   JobVersion: v.number(),
   Tags: v.array(v.string()),
-  /** The ports at the address that are allocated to it, or whether all are. Servers before 0.6.0 send neither. */
+  /** The ports at the address that are allocated to it, or whether all are. The file of an earlier controller may lack both. */
   OwnPorts: v.optional(v.array(v.number())),
   OwnsAddress: v.optional(v.boolean()),
 });
@@ -26,7 +26,7 @@ export const ROUTE_TABLE = v.object({
   Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()), CreateIndex: v.optional(v.number()) })),
   Services: v.array(SERVICE),
   Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
-  /** The share of each, and what it is trusted with. Servers before 0.6.0 send none. */
+  /** The share of each, and what it is trusted with. The file of an earlier controller may have none. */
   Namespaces: v.optional(v.array(TERMS)),
   NodeAddresses: v.array(v.string()),
 });

@@ -10,13 +10,11 @@ import {
 import { LRUCache } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import { shortDigest } from '../certificates.js';
-import { PRIVATE_PORT } from '../layout.js';
 import { isSticky } from '../routes.js';
 import { groupBy } from './ranked-routers.js';
 import { isHealthy, type Instance, type RouteTable, type Service } from './route-table.js';
 
 const PREFIXES = new LRUCache<string, string>({ max: 1_000 });
-const LOCAL_ADDRESS = /^(?:127\.|0\.|169\.254\.|[0:]|fe[89ab].:)/i;
 
 /** An instance behind a service of Traefik. */
 export interface Server extends Pick<Instance, 'Address' | 'Port'> {
@@ -34,7 +32,6 @@ export interface Source extends Omit<ConfinedTags, 'notes'> {
 
 interface SourceContext {
   readonly trust: readonly string[];
-  readonly nodeAddresses: ReadonlySet<string>;
   readonly warn: (problem: string) => void;
 }
 
@@ -92,7 +89,7 @@ function readSource(
     .filter(({ kind, refusal }) => kind === 'services' && refusal === undefined)
     .flatMap((definition) =>
       instances.flatMap((instance) => {
-        const fields = fieldsAtInstance(definition, (port) => owns(instance, port ?? instance.Port, context), warn);
+        const fields = fieldsAtInstance(definition, (port) => owns(instance, port ?? instance.Port), warn);
         const { Address, Port } = instance;
         // Traefik could read no instance of any namespace beside a port that is no integer.
         const isValid = Address !== '' && Port === (Port & 0xff_ff);
@@ -104,9 +101,5 @@ function readSource(
   return { routers, definitions, appService, servers, isUp: instances.length > 0, app: undefined, warn };
 }
 
-function owns({ Address, OwnPorts, OwnsAddress }: Instance, port: number, { nodeAddresses }: SourceContext): boolean {
-  if (isIP(Address) === 0 || Address.includes('%')) return false;
-  if (OwnPorts !== undefined) return OwnsAddress === true || OwnPorts.includes(port);
-  // Servers before 0.6.0 do not tell.
-  return port !== PRIVATE_PORT && (nodeAddresses.has(Address) || !LOCAL_ADDRESS.test(Address));
-}
+const owns = ({ Address, OwnPorts = [], OwnsAddress = false }: Instance, port: number): boolean =>
+  isIP(Address) !== 0 && !Address.includes('%') && (OwnsAddress || OwnPorts.includes(port));

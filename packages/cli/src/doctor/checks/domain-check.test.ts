@@ -22,7 +22,6 @@ test.each([
   [left(29), /^$/],
   [left(2, 6), /^$/],
   [left(20), /^warning .*overdue.* -task=controller steppe-ingress/],
-  [{ ...left(20), issuer: 'issuer' }, /-task=controller -task=issuer/],
   [
     { certificates: { 'a.example.com': { validity: { value: null }, isWaiting: true } } },
     /^critical .*waits.*-max-orders/,
@@ -39,8 +38,6 @@ test.each([
     Address: '192.0.2.1',
     Namespaces: ['team'],
     HasController: true,
-    supportsController: true,
-    unchecked: [],
     Domains: [DOMAIN],
     certificates: {},
     ...changes,

@@ -13,19 +13,14 @@ import { given, type Check, type Outcome } from './check.js';
 
 const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
-function judgeIngress({
-  Namespaces: [namespace] = [],
-  Address,
-  HasController,
-  supportsController,
-}: DomainFacts): readonly Outcome[] {
+function judgeIngress({ Namespaces: [namespace], Address, HasController }: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
   const subject = 'ingress';
   if (Address === '') {
     const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
   }
-  if (HasController || !supportsController) return [];
+  if (HasController) return [];
   const cause = 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
   return [
     {
@@ -52,7 +47,6 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
   const warning = (cause: string, remedy: string): readonly Outcome[] => [
     { severity: 'warning', subject, cause, remedy },
   ];
-  if (Namespaces === undefined) return [{ subject, reason: 'the token may not read the ingress' }];
   if (!Namespaces.includes(Namespace))
     return warning(
       `No ingress serves the namespace ${Namespace}, so the domain does not reach the app ${App}`,
@@ -96,8 +90,7 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
 
 export const DOMAIN_CHECK: Check = {
   id: 'jobs.domains',
-  applies: ({ region: { domains } }) =>
-    domains !== undefined && domains.Domains.length + (domains.Namespaces?.length ?? 0) > 0,
+  applies: ({ region: { domains } }) => domains !== undefined && domains.Domains.length + domains.Namespaces.length > 0,
   judge: ({ region: { domains }, nowMs }) =>
     domains === undefined
       ? []
