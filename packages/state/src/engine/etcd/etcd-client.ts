@@ -5,8 +5,7 @@ import { stateError } from '../../errors.js';
 import { STATE_METRICS } from '../../metrics.js';
 import { AUTHENTICATE, GRANT, KEEP_ALIVE, RANGE, REVOKE, TXN, type EtcdCall } from './etcd-calls.js';
 import { EtcdWatch, type WatchHandlers } from './etcd-watch.js';
-import { openSocket, type ClientTls } from './grpc/open-socket.js';
-import type { ProxyEnvironment } from './grpc/open-socket.js';
+import { openSocket, type ClientTls, type ProxyEnvironment } from './grpc/open-socket.js';
 import type {
   LeaseReply,
   RangeRequest,
