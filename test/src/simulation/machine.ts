@@ -75,7 +75,6 @@ export function registrationOf(id: string, machine: Machine): NodeRegistration {
     attributes: {
       'kernel.name': 'linux',
       'nomad.version': '2.0.6',
-      'nomad.csi_plugins': 'true',
       'nomad.service_discovery': 'true',
       'plugins.host_volume.mkdir.version': '0.0.1',
       ...CNI_PLUGINS,

@@ -4,7 +4,7 @@ import type { AclResource } from './resource.js';
 
 /**
  * Adds a built-in rule that has no effect to a policy that has only blocks of added resources. Agents that do not know
- * these resources, including earlier releases and Nomad, cannot parse such a policy, and would deny everything to its
+ * these resources, including Nomad, cannot parse such a policy, and would deny everything to its
  * tokens. All lines keep their numbers.
  * @throws ACL_POLICY_INVALID
  */

@@ -24,8 +24,8 @@ export type JoinEndpoint =
       /** The same for hosts outside its network, if that differs. */
       readonly outerAddress?: string;
       readonly pin: string;
-      /** The pin of the CA with which it issues certificates. Earlier releases send none. */
-      readonly issuerPin?: string;
+      /** The pin of the CA with which it issues certificates. */
+      readonly issuerPin: string;
     }
   | { readonly problem: string };
 

@@ -1,6 +1,6 @@
 import { UnexpectedResponse } from '../errors.js';
 
-/** For Nomad and for released agents that send no code. */
+/** For Nomad, which sends no codes. */
 const TEXTS = {
   ACL_DISABLED: 'ACL support disabled',
   JOB_INDEX_ENFORCED: 'Enforcing job modify index',

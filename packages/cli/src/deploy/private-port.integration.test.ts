@@ -35,7 +35,7 @@ test('an existing app keeps its open port until it is told otherwise', async () 
 
 test.each([
   ['its agent does not run as root', 'its agent does not run as root'],
-  [undefined, 'its agent is older than 0.6.0'],
+  [undefined, 'its agent lacks the fingerprinter'],
 ])('a node with the attribute %j gets a warning, and no promise', async (attribute, text) => {
   const shop = await Shop.create(DOMAIN);
   await shop.node.register({ 'nomad.private_ports': attribute });

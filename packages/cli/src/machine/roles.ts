@@ -89,7 +89,7 @@ export function chooseRoles(
   return { isFirst, isServer, isClient };
 }
 
-/** The flags that give a further agent the addresses and closed ports of one that exists. Older programs know only some. */
+/** The flags that give a further agent the addresses and closed ports of one that exists. */
 export const placeOf = (agent: NonNullable<MachineFacts['server']>): RoleFlags => ({
   ...(agent.outerAddress !== '' && { address: agent.address, bind: agent.bind, 'outer-address': agent.outerAddress }),
   ...(agent.closesPorts && { 'close-ports': true }),

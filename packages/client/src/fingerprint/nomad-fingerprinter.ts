@@ -31,6 +31,7 @@ export class NomadFingerprinter implements Fingerprinter {
         ...(httpAddress !== '' && { 'unique.advertise.address': httpAddress }),
         ...(outerAddress !== '' && { [OUTER_ADDRESS_ATTRIBUTE]: outerAddress }),
         // Tells the scheduler that this release acts on `csi_plugin`.
+        // Servers of 0.6.0 place CSI plugins only on nodes that have it.
         'nomad.csi_plugins': 'true',
         ...(serviceDiscovery && { 'nomad.service_discovery': 'true' }),
       },

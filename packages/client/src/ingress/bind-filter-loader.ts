@@ -4,7 +4,7 @@ import { posix } from 'node:path';
 import { bindFilter, type BindRules } from './bind-filter.js';
 import { runPerl } from './run-perl.js';
 
-/** A filter outlasts its agent, but not for ever: an earlier release could neither pass nor remove it. */
+/** A filter outlasts its agent, but not for ever: the agent may never return. */
 const LEASE_NS = 15n * 60n * 1_000_000_000n;
 
 /**

@@ -95,7 +95,7 @@ export class IngressPorts {
       void this.#apply();
     }
     await this.#queue.waitUntilDrained();
-    // A drained node has nobody to refuse, and may be about to get an earlier release.
+    // A drained node has nobody to refuse.
     if (isRestored && this.#record.ports.length > 0 && this.#deps.runners().every(({ isTerminal }) => isTerminal))
       await loadBindFilter(this.#deps.nodeId, { ports: [], passes: [] }).catch(() => undefined);
   }

@@ -1,6 +1,6 @@
 /** The meta key of a group or a job with the labels of the ports that admit only the region's machines. */
 export const PRIVATE_PORTS_META = 'steppe_private_ports';
-/** `true` on a node that enforces private ports. Otherwise the reason, or missing on nodes of earlier releases. */
+/** `true` on a node that enforces private ports. Otherwise the reason. */
 export const PRIVATE_PORTS_ATTRIBUTE = 'nomad.private_ports';
 /** The type of the task event that says whether they are enforced. If not, it has the detail `problem`. */
 export const PRIVATE_PORTS_EVENT = 'Private Ports';
@@ -17,6 +17,6 @@ export function privateLabels(jobMeta: Strings | null | undefined, groupMeta?: S
 export function privatePortsProblem(attributes: Strings | null | undefined): string | undefined {
   const value =
     attributes?.[PRIVATE_PORTS_ATTRIBUTE] ??
-    'its agent is older than 0.6.0, or lacks the fingerprinter steppe.private_ports';
+    'its agent lacks the fingerprinter steppe.private_ports';
   return value === 'true' ? undefined : value;
 }

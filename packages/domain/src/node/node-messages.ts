@@ -32,7 +32,6 @@ export interface RegionStamp {
   readonly index: number;
   /** Whether the node was restored from a snapshot that is too old to contain an `id`. */
   readonly isLegacyMember?: boolean;
-  /** Missing in replies of earlier versions. */
   readonly history?: RegionHistory;
   /** The machine that has the node, if its agent has named one. */
   readonly machine?: string;
@@ -49,28 +48,27 @@ export const MACHINE_CLAIM = fields({
 /** Comes with a registration, so that the servers can tell the machines that have a node's secret apart. */
 export interface MachineClaim extends Infer<typeof MACHINE_CLAIM> {}
 
-/** Reply to a registration or heartbeat. */
+/** Reply to a registration or heartbeat. A node keeps its tasks under servers that are too old, which omit the optional fields. */
 export interface HeartbeatReply {
   /** The next heartbeat is due within this time, milliseconds. */
   readonly heartbeatTtlMs: number;
-  /** After a registration: within which time the first heartbeat should come; missing in replies of earlier versions. */
+  /** After a registration: within which time the first heartbeat should come. */
   readonly firstHeartbeatWithinMs?: number;
   /** Index of the write; 0 if nothing was written. */
   readonly index: number;
-  /** The highest `allocModifyIndex` of the node's allocations; missing without any, and in replies of earlier versions. */
+  /** The highest `allocModifyIndex` of the node's allocations; missing without any. */
   readonly allocIndex?: number;
   /** RPC addresses of the region's servers, `host:port`. */
   readonly servers: readonly string[];
-  /** The outer addresses of those `servers` that have one; missing without any, and in replies of earlier versions. */
+  /** The outer addresses of those `servers` that have one; missing without any. */
   readonly outerServers?: Readonly<Record<string, string>>;
-  /** The time by the majority of the servers, Unix milliseconds; missing if it is unknown, and in replies of earlier versions. */
+  /** The time by the majority of the servers, Unix milliseconds; missing if it is unknown. */
   readonly regionTimeMs?: number;
   /** Number of nodes in the region. */
   readonly nodeCount: number;
-  /** The node's state as the servers see it; missing in replies of earlier versions. */
+  /** The node's state as the servers see it. */
   readonly status?: NodeStatus;
   readonly schedulingEligibility?: SchedulingEligibility;
-  /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
   /** A new identity for the node, a JWT; only if the node has described its own, and that is due for renewal. */
   readonly identity?: string;
@@ -116,13 +114,12 @@ export interface AllocationsQuery extends Infer<typeof ALLOCATIONS_QUERY> {}
 export interface AllocationIndexes {
   readonly index: number;
   readonly allocs: Readonly<Record<string, number>>;
-  /** Missing in replies of earlier versions. */
   readonly region?: RegionStamp;
-  /** Allocations that were deleted after the query's `minIndex`. Only these lose their data; missing in replies of earlier versions. */
+  /** Allocations that were deleted after the query's `minIndex`. Only these lose their data. */
   readonly deleted?: readonly string[];
   /** Allocations that are newer than the query's `minIndex`; any of them may be missing. */
   readonly changed?: readonly AssignedAllocation[];
-  /** Changes with the node's host volumes. Only if the query has one; missing in replies of earlier versions. */
+  /** Changes with the node's host volumes. Only if the query has one. */
   readonly volumeStamp?: string;
   /** Set if the ingress belongs on the node, with or without an allocation. @internal */
   readonly hasIngress?: true;

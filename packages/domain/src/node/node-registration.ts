@@ -8,7 +8,7 @@ const MAX_RESERVED_PORTS = 2 ** 20;
 
 /** Adds the limits that concern several fields. */
 export const NODE_REGISTRATION: Schema<NodeRegistration> = v.pipe(
-  // Agents up to 0.4.0 send every volume that a token has created, and could not register otherwise.
+  // An agent that is too old sends every volume that a token has created, and would lose its tasks if it could not register.
   fields({ ...DESCRIPTION.entries, hostVolumes: v.exactOptional(record<HostVolume>(HOST_VOLUME, v.string())) }),
   v.transform((node) => fitRegistration(node, ['volumes', 'plugins']).registration),
   v.check(

@@ -75,7 +75,7 @@ export const REPORTED_SERVICE = fields({
   port: v.fallback(amount, 0),
   /** Missing for the provider `nomad`. */
   consul: v.exactOptional(fieldsFor<ConsulServiceParts>({ meta: record(anyText, anyText), status: name })),
-  /** The worst state of its checks. Missing without checks, and from nodes of earlier releases. */
+  /** The worst state of its checks. Missing without checks. */
   health: v.exactOptional(v.fallback(v.picklist(['pending', 'passing', 'warning', 'critical']), 'critical')),
 });
 /** An instance as its node reports it. */
@@ -85,7 +85,7 @@ export interface ReportedService extends Infer<typeof REPORTED_SERVICE> {}
 const HEALTH = fields({
   isHealthy: v.boolean(),
   atMs: time,
-  /** The deployment for which it was decided, because each asks anew. Earlier versions of Steppe do not send it. */
+  /** The deployment for which it was decided, because each asks anew. Missing in old records of a node. */
   deploymentId: v.exactOptional(name),
 });
 

@@ -17,7 +17,7 @@ export function serviceHealth(
   node: NodeContact | undefined,
 ): ServiceHealth {
   if (node === undefined || !isInContact(node)) return 'unreachable';
-  // Nodes of earlier releases report only the status of services with the provider `consul`.
+  // Old stored rows have only the status of services with the provider `consul`.
   return health ?? (consul?.status === 'critical' || consul?.status === 'warning' ? consul.status : 'passing');
 }
 

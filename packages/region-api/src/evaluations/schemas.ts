@@ -48,7 +48,7 @@ const EVALUATION_STUB = written(EVALUATION_WIRE, (schema) => {
 export const encodeEvaluationStub = (evaluation: Evaluation): object =>
   EVALUATION_WIRE.encodeFields(evaluation, STUB_FIELDS);
 
-/** By group. Nomad and earlier releases send no causes. */
+/** By group. Nomad sends no causes. */
 export const FAILED_PLACEMENTS = mapOf(
   written(
     FAILED_METRIC_WIRE,

@@ -95,7 +95,7 @@ export class Enrollment {
       ? this.#enrollServer(asked, authority)
       : this.#enrollNewNode(asked, token, from, authority));
     logger.info('issued a certificate to a joining machine', fields);
-    // Machines of earlier releases do not ask for that.
+    // The machine connects to the closed ports next.
     await this.#deps.ports.admit(from);
     const digest = (state.get(NODE_SECRETS, asked.nodeId) ?? state.get(FORMER_NODES, asked.nodeId))?.digest;
     return digest ? { ...enrolled, proof: regionProof(digest, asked.request, enrolled.ca) } : enrolled;

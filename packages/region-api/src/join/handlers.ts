@@ -64,7 +64,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     await permission.authorize(request);
     const asked = await TOKEN_BODY.read(request);
     const { role } = asked;
-    const { address, outerAddress, pin, issuerPin: caPin = pin } = await endpoints.find();
+    const { address, outerAddress, pin, issuerPin: caPin } = await endpoints.find();
     if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
     await this.#deps.status.ensureRegionId();
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');

@@ -240,7 +240,7 @@ function needsReplacement(reader: StateReader, job: Job, ended: Allocation): boo
   const groupIn = (version: Job | undefined) => version?.taskGroups.find(({ name }) => name === ended.taskGroup);
   if (ended.clientStatus === 'failed')
     return isReplaceable({ ...ended, nextAllocation: '' }, groupIn(job)?.reschedulePolicy);
-  // A node can apply `stop_on_client_after` in an outage that the servers do not notice. Earlier releases do not say so.
+  // A node can apply `stop_on_client_after` in an outage that the servers do not notice. An old record of it does not say so.
   const mayStop = (groupIn(jobOfAllocation(reader, ended))?.disconnect?.stopOnClientAfterMs ?? 0) > 0;
   return ended.clientStatus === 'lost' || (mayStop && job.type === 'service');
 }

@@ -178,11 +178,9 @@ test('a disconnected writer keeps its volume until it is lost', async () => {
 });
 
 describe('a plugin task', () => {
-  test('avoids nodes of earlier releases, and is replaced when its block changes', async () => {
-    await region.addNode('old');
-    await run({}, runningPlugin());
-    expect(cause()).toBe('csi_plugin needs a newer release of Steppe on 1 node');
+  test('is replaced when its block changes', async () => {
     await addNode('new');
+    await run({}, runningPlugin());
     await run({}, runningPlugin('monolith'));
     expect([nodesOf(), region.allocations().length]).toEqual([['new'], 2]);
   });

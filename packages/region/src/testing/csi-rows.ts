@@ -51,7 +51,7 @@ export const csiPluginOf = (changes: Partial<CsiNodePlugin> = {}): CsiNodePlugin
 
 /** What a node with the node plugin `disks` registers. */
 export const withCsiPlugin = (changes: Partial<CsiNodePlugin> = {}): Partial<NodeRegistration> => ({
-  attributes: { 'nomad.version': '2.0.6', 'nomad.csi_plugins': 'true' },
+  attributes: { 'nomad.version': '2.0.6' },
   csiNodePlugins: { disks: csiPluginOf(changes) },
 });
 

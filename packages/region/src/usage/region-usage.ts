@@ -107,7 +107,7 @@ export class RegionUsage implements Startable {
     const { isLeader } = leadership;
     if (isLeader) await this.#record(signal);
     else {
-      // The leader may be gone, or of an earlier release.
+      // The leader may be gone.
       await abortable(this.#copy(signal), signal).catch((error: unknown) =>
         logger.debug('failed to update the history of usage', { error: errorMessage(error) }),
       );

@@ -56,9 +56,9 @@ test('a recorded volume is created only when a deployment has announced it, and 
   expect(problem()).toContain('already has');
 });
 
-test('the command line of 0.4.0 cannot pass over a volume whose name has its namespace', async () => {
+test('an old command line cannot pass over a volume whose name has its namespace', async () => {
   await store(`${NAME}.37a8eec1`);
-  expect(problem()).toContain('0.5.0');
+  expect(problem()).toContain('0.6.0');
   await store(`${NAME}.0123abcd`);
   expect(problem()).toContain('0.6.0');
   expect(problem({ Namespace: 'other' })).toBeUndefined();

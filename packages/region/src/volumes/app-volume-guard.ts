@@ -16,15 +16,14 @@ export function appVolumeProblem(
   const owner = parseAppVolume(name);
   if (owner === undefined) return undefined;
   const isOf = (source: string, other: string): boolean => source.endsWith(`.${digestOf(other)}`);
-  // Names are unique on a node, and the command line of 0.5.0 tries no other.
+  // Names are unique on a node, so it would block that app.
   if (!isOf(name, namespace) && [...reader.rows(NAMESPACES)].some((each) => isOf(name, each.name)))
     return `the name ${name} is reserved for an app of another namespace`;
   const isSame = (source: string): boolean => isDeepStrictEqual(parseAppVolume(source), owner);
   const twins = [...reader.rows(HOST_VOLUMES)].filter((each) => each.namespace === namespace && isSame(each.name));
   const renamed = twins.find((each) => each.name !== name);
   if (renamed !== undefined) {
-    const version = renamed.name.includes('.') && !isOf(renamed.name, namespace) ? '0.6.0' : '0.5.0';
-    return `the app "${owner.app}" has this data in the volume ${renamed.name}: deploy it with Steppe ${version} or later`;
+    return `the app "${owner.app}" has this data in the volume ${renamed.name}: deploy it with Steppe 0.6.0 or later`;
   }
   const key = jobKey({ namespace, id: owner.app });
   const recorded = reader.get(APPS, key)?.volumes.find(({ source }) => isSame(source));
@@ -38,7 +37,7 @@ export function appVolumeProblem(
     return `the app "${owner.app}" already has a volume ${name}, and could start on a second one without its data`;
   // A deployment announces each volume that it means to create.
   if (isRegistered || (recorded?.id === '' && recorded.source === name)) return undefined;
-  return `the app "${owner.app}" has lost its volume ${name}, and would start on an empty one: \`steppe deploy -new-volumes\` of Steppe 0.5.0 or later allows that`;
+  return `the app "${owner.app}" has lost its volume ${name}, and would start on an empty one: \`steppe deploy -new-volumes\` allows that`;
 }
 
 const digestOf = (namespace: string): string => createHash('sha256').update(namespace).digest('hex').slice(0, 8);

@@ -14,7 +14,7 @@ import { resolveTarget } from '../feasibility/target.js';
 import { volumeProblem, type VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
-import { hasDriver, NO_CSI_SUPPORT } from '../rules/built-in-rules.js';
+import { hasDriver } from '../rules/built-in-rules.js';
 import { csiCauses } from './csi-causes.js';
 import { firstUnmet, offeredBy } from './limits.js';
 import { causeOf, counted, lackOf, listed, quoted, suggestion } from './wording.js';
@@ -47,11 +47,6 @@ export function filterCauses(
   if (reason === 'missing drivers') return driverCauses(group, nodes);
   if (reason === 'missing compatible host volumes') return volumeCauses(unplaced, nodes, context);
   if (reason === CSI_VOLUMES) return csiCauses(unplaced, nodes, context);
-  if (reason === NO_CSI_SUPPORT) {
-    return [
-      causeOf('csi', nodes.length, `csi_plugin needs a newer release of Steppe on ${counted(nodes.length, 'node')}`),
-    ];
-  }
   return [networkCause(reason, group, nodes) ?? distinctCause(reason, nodes) ?? otherCause(reason, group, nodes)];
 }
 

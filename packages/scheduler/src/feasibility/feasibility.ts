@@ -4,7 +4,7 @@ import { parseGoBool } from '@steppe/values';
 import { claimsFor, csiRequests, volumeResource } from '../csi/claims.js';
 import { obstacleReason } from '../csi/obstacle-reason.js';
 import type { PlacementContext } from '../placement/placement-context.js';
-import { CSI_PLUGINS, DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
+import { DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
 import { meets } from './condition.js';
 import { usesVolumes, volumeProblem, type VolumeUser } from './volumes.js';
 import { isUniqueTarget, resolveTarget } from './target.js';
@@ -86,8 +86,7 @@ export class Feasibility {
         () =>
           problemOf(DRIVERS, candidate) ??
           this.#conditionProblem(node, scope.shared) ??
-          problemOf(NETWORK, candidate) ??
-          problemOf(CSI_PLUGINS, candidate),
+          problemOf(NETWORK, candidate),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
       problemOf(HOST_NETWORKS, candidate) ??
@@ -118,7 +117,7 @@ export class Feasibility {
   isEquipped(node: Node, group: TaskGroup): boolean {
     const candidate = { node, job: this.#job, group };
     return (
-      [DRIVERS, NETWORK, HOST_NETWORKS, CSI_PLUGINS].every((rule) => problemOf(rule, candidate) === undefined) &&
+      [DRIVERS, NETWORK, HOST_NETWORKS].every((rule) => problemOf(rule, candidate) === undefined) &&
       Object.values(group.volumes).every(
         ({ type, source }) => type === 'csi' || Object.hasOwn(node.hostVolumes ?? {}, source),
       )

@@ -3,10 +3,7 @@ import { ingressHold, usedWithHold } from '../placement/ingress-hold.js';
 import { capacityOf, exceededLimit } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
-/**
- * What a plan takes from the ingress on a node; `undefined` if nothing. The plan may be older than the ingress, or come
- * from a server of an earlier release.
- */
+/** What a plan takes from the ingress on a node; `undefined` if nothing. The plan may be older than the ingress. */
 export function ingressProblem(
   state: SchedulingState,
   plan: Plan,

@@ -20,16 +20,6 @@ export const DRIVERS: BuiltInRule = {
     group.tasks.every(({ driver }) => hasDriver(node, driver)) || { reason: 'missing drivers' },
 };
 
-export const NO_CSI_SUPPORT = 'missing CSI support';
-
-/** Nodes of earlier releases would run the task and ignore its `csi_plugin` block. */
-export const CSI_PLUGINS: BuiltInRule = {
-  name: 'csi-plugins',
-  isFeasible: ({ node, group }) =>
-    node.attributes['nomad.csi_plugins'] === 'true' ||
-    group.tasks.every(({ csiPlugin }) => csiPlugin === undefined) || { reason: NO_CSI_SUPPORT },
-};
-
 /** A group's first network determines its mode. */
 export const NETWORK: BuiltInRule = {
   name: 'network',

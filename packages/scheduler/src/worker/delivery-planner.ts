@@ -120,7 +120,6 @@ function isSameQueued({ queuedAllocations: a }: Evaluation, { queuedAllocations:
 /**
  * Compares only the kinds, because amounts change with every allocation that ends. CSI volumes and ports have none, and
  * name a holder instead.
- * A leader of an earlier release stores no causes, which must not lead to a write for each attempt.
  */
 function hasOtherCauses({ failedTgAllocs }: Evaluation, stored: Evaluation): boolean {
   const keyOf = ({ kind, message, details }: PlacementCause): string =>

@@ -26,7 +26,7 @@ export function nodeAddresses({ attributes, httpAddress, resources }: NodeRegist
     attributes['unique.network.ip-address'],
     httpAddress.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''),
     ...(attributes[ADDRESSES_ATTRIBUTE] ?? '').split(',', MAX_NODE_ADDRESSES),
-    // All that nodes of earlier releases tell.
+    // A stored node may have only these.
     ...resources.networks.map(({ ip }) => ip),
     ...(resources.interfaces ?? []).flatMap(({ addresses }) => addresses.map(({ address }) => address)),
   ];

@@ -68,7 +68,6 @@ export class LeadershipTransfer {
     { fence, lease }: { readonly fence: Fence; readonly lease: bigint },
   ): Promise<number | undefined> {
     const { client, keys } = this.#deps;
-    // Older versions ignore the key, because they expect an address in it.
     const value = JSON.stringify({ successor: serverId });
     const { succeeded, header } = await client.txn({
       compare: [{ target: COMPARE_CREATE_REVISION, key: fence.key, createRevision: fence.createRevision }],

@@ -64,7 +64,7 @@ export const unconnectedIn = (agents: readonly AgentFacts[]): ReadonlySet<string
       .map(({ subject }) => subject),
   );
 
-/** Servers of earlier releases forget the name of a voter that is absent when they start. */
+/** The stored list of voters may lack the name of one that is absent. */
 export const serverName = ({ ID, Name }: { readonly ID: string; readonly Name: string }): string =>
   Name === '(unknown)' ? ID : Name;
 
