@@ -15,8 +15,6 @@ export function privateLabels(jobMeta: Strings | null | undefined, groupMeta?: S
 
 /** Why the private ports on a node with these attributes are open to everybody; `undefined` if they are not. */
 export function privatePortsProblem(attributes: Strings | null | undefined): string | undefined {
-  const value =
-    attributes?.[PRIVATE_PORTS_ATTRIBUTE] ??
-    'its agent lacks the fingerprinter steppe.private_ports';
+  const value = attributes?.[PRIVATE_PORTS_ATTRIBUTE] ?? 'its agent lacks the fingerprinter steppe.private_ports';
   return value === 'true' ? undefined : value;
 }

@@ -84,9 +84,7 @@ export class Feasibility {
         node,
         this.#ensureClasses(group),
         () =>
-          problemOf(DRIVERS, candidate) ??
-          this.#conditionProblem(node, scope.shared) ??
-          problemOf(NETWORK, candidate),
+          problemOf(DRIVERS, candidate) ?? this.#conditionProblem(node, scope.shared) ?? problemOf(NETWORK, candidate),
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
       problemOf(HOST_NETWORKS, candidate) ??
