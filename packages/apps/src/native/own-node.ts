@@ -1,7 +1,8 @@
 // The Node.js of an app is an upload of its releases, so nodes need no access to a mirror.
 import type { NodeListStub } from '@steppe/api';
 import type { Environment } from '@steppe/runtime/internal';
-import { decodeText, errorMessage, isSteppeError } from '@steppe/values';
+import { errorMessage, isSteppeError } from '@steppe/values';
+import { readTextFile } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import satisfies from 'semver/functions/satisfies.js';
@@ -118,7 +119,7 @@ async function readWishes(
   const path = ancestorsOf(project.directory)
     .filter((each) => isFile(join(each, '.nvmrc')))
     .find((each) => each === project.directory || isWorkspaceRoot(each));
-  const lines = path === undefined ? [] : decodeText(readFileSync(join(path, '.nvmrc'))).split('\n');
+  const lines = path === undefined ? [] : readTextFile(join(path, '.nvmrc')).split('\n');
   let range = lines.map((line) => line.split('#')[0]?.trim() ?? '').find((line) => line !== '') ?? '';
   if (validRange(range) === null && !/^(?:node|stable|latest|current|default|system|lts(?:\/.+)?)$/i.test(range))
     messagesTo(

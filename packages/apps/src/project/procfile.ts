@@ -1,5 +1,6 @@
-import { decodeText, similarWord } from '@steppe/values';
-import { readdirSync, readFileSync } from 'node:fs';
+import { similarWord } from '@steppe/values';
+import { readTextFile } from '@steppe/values/internal';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { appError } from '../errors.js';
 import { isFile } from './node-command.js';
@@ -56,7 +57,7 @@ interface Entry {
 
 function readEntries(file: string): readonly Entry[] {
   // Text from web pages has invisible characters, and spaces that a shell does not know.
-  const lines = decodeText(readFileSync(file))
+  const lines = readTextFile(file)
     .replaceAll(/[\u200b\u2060\ufeff]/g, '')
     .replaceAll(/\p{Zs}/gu, ' ')
     .split(/\r\n?|\n/)

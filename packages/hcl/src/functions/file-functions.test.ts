@@ -41,6 +41,11 @@ test.each<[string, unknown]>([
   ],
 ])('%s', (expression, value) => expect(evaluate(expression)).toEqual(value));
 
+test('refuses UTF-16 without a byte order mark', () => {
+  writeFileSync(join(directory, 'unmarked.txt'), 'ab', 'utf16le');
+  expect(() => evaluate('file("unmarked.txt")')).toThrow(/unmarked.txt.*save it as UTF-8/);
+});
+
 test('decodes a file according to its byte order mark, and removes the mark', () => {
   expect(evaluate('[file("marked.txt"), file("utf16.txt"), file("utf16be.txt")]')).toEqual(Array(3).fill('é\r\n'));
   expect(evaluate('filebase64("marked.txt")')).toBe(Buffer.from('\ufeffé\r\n').toString('base64'));
