@@ -1,5 +1,5 @@
 // What `steppe doctor` finds out about the ingress, as far as its token and its time allow.
-import type { ApiClient, IngressStatus } from '@steppe/api';
+import type { ApiClient, IngressStatus, Job } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { readBody } from '@steppe/runtime/http/internal';
 import { mapLimit } from '@steppe/runtime/internal';
@@ -41,6 +41,8 @@ interface CertificateFacts {
 export interface DomainFacts extends IngressStatus {
   /** By the domains that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
+  /** Whether its stored job has the controller of 0.5.0, which passes all tags on to Traefik. */
+  readonly hasUnsafeController?: boolean;
   /** Of a running ingress. */
   readonly traefik?: Fact<TraefikFacts> | undefined;
 }
@@ -59,10 +61,12 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
     ({ Name }) => Name,
   );
   // A token that sees no served namespace has no business with the proxy.
-  const traefik = Address !== '' && Namespaces.length > 0 ? collectTraefikFacts(client, deadline) : undefined;
-  if (domains.length === 0) return { ...ingress, certificates: {}, traefik: await traefik };
+  if (Address === '' || Namespaces.length === 0) return { ...ingress, certificates: {} };
   const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
   const settings = ingressSettingsOf(valueOf(job));
+  const traefik = collectTraefikFacts(client, job, deadline);
+  const hasUnsafeController = settings?.controller !== undefined && settings.controller.isIssuer !== true;
+  if (domains.length === 0) return { ...ingress, hasUnsafeController, certificates: {}, traefik: await traefik };
   const issuer = HasController ? CONTROLLER_TASK : PROXY_TASK;
   const log = deadline.attempt((options) => readLog(client, issuer, options));
   const sources = deadline.attempt(async () => {
@@ -91,7 +95,7 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
       { validity, error, isWaiting, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' },
     ];
   });
-  return { ...ingress, certificates: Object.fromEntries(entries), traefik: await traefik };
+  return { ...ingress, hasUnsafeController, certificates: Object.fromEntries(entries), traefik: await traefik };
 }
 
 /** Makes the ingress order its certificates again. */
@@ -135,8 +139,7 @@ async function readLog(
   return String(await readBody(body, 2 * LOG_BYTES)).split('\n');
 }
 
-async function collectTraefikFacts(client: ApiClient, deadline: Deadline): Promise<Fact<TraefikFacts>> {
-  const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
+async function collectTraefikFacts(client: ApiClient, job: Fact<Job>, deadline: Deadline): Promise<Fact<TraefikFacts>> {
   if ('missing' in job) return job;
   const settings = ingressSettingsOf(job.value);
   if (settings === undefined) return { missing: 'the job of the ingress has no settings' };

@@ -43,9 +43,8 @@ test.each([
   expect(shop.job(name, namespace).Meta).toEqual({ steppe_deploy: 'true', steppe_deploy_rules: '4' });
   const { changes, requests, error } = await shop.succeed(`app destroy -yes ${flags}`);
   expect([changes, error]).toEqual([[`purge ${name}`], '']);
-  expect(new Set([...deployed.requests, ...requests].map(({ query }) => query['namespace']))).toEqual(
-    new Set([namespace]),
-  );
+  const ofApp = [...deployed.requests, ...requests].filter(({ path }) => path !== '/v1/agent/health');
+  expect(new Set(ofApp.map(({ query }) => query['namespace']))).toEqual(new Set([namespace]));
 });
 
 test.each([

@@ -34,7 +34,7 @@ function typeOf({ Type, Periodic, ParameterizedJob }: JobRow): string {
 }
 
 export function Health({ of: job, mayBeGreen }: { readonly of: Judged; readonly mayBeGreen: boolean }) {
-  const { Status, Reason = '' } = job;
+  const { Status, Reason } = job;
   const tone = toneOf(Status);
   const isPlain = Reason === '' || (SETTLED.has(Status) && !launches(job));
   return (

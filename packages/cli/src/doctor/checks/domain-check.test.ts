@@ -30,6 +30,7 @@ test.each([
   [left(80, 90, 'earlier'), /^warning .*earlier ACME server/],
   [left(-1), /^critical .*expired/],
   [{ HasController: false }, /^warning .*`steppe ingress enable -namespace=team`/],
+  [{ hasUnsafeController: true }, /^warning .*end it with a tag.*`steppe ingress enable -namespace=team`/],
   [{ Shares: [SHARE] }, /^warning .*leaves out 2 instances of "web".* -namespace=team -max-routes=7`/],
   [{ Address: '' }, /^critical .*-node=NODE/],
   [{ Domains: [{ ...DOMAIN, Taken: true }] }, /^warning .*ingress allow -namespace=team -app=shop/],

@@ -13,15 +13,22 @@ import { given, type Check, type Outcome } from './check.js';
 
 const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
-function judgeIngress({ Namespaces: [namespace], Address, HasController }: DomainFacts): readonly Outcome[] {
+function judgeIngress({
+  Namespaces: [namespace],
+  Address,
+  HasController,
+  hasUnsafeController,
+}: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
   const subject = 'ingress';
   if (Address === '') {
     const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
   }
-  if (HasController) return [];
-  const cause = 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
+  if (HasController && hasUnsafeController !== true) return [];
+  const cause = HasController
+    ? 'Its controller is outdated, so any namespace that it serves can end it with a tag, and then answer for all domains'
+    : 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
   return [
     {
       severity: 'warning',
