@@ -1778,6 +1778,9 @@ importers:
       '@steppe/agent':
         specifier: workspace:*
         version: link:../packages/agent
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../packages/agent-core
       '@steppe/api':
         specifier: workspace:*
         version: link:../packages/api

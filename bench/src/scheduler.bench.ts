@@ -83,6 +83,11 @@ function largeState(group: object): SchedulingState {
     node: (id) => nodes.get(id),
     nodes: () => nodes.values(),
     allocationsOfJob: () => [],
+    deploymentsOfJob: () => [],
+    volumes: { isReady: () => true, claimedNodes: () => [], claims: () => [] },
+    csi: { volume: () => undefined, users: () => [] },
+    holdsPlace: () => false,
+    ingressOn: () => undefined,
     allocationsOfNode: (id) => byNode.get(id) ?? [],
   };
 }

@@ -126,7 +126,12 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
   });
   void session.run(registration, lifetime);
   const usage = new UsageReporter({
-    client: { nodeId: identity.id, nodeSecret: identity.secret, servers: () => servers.all() },
+    client: {
+      nodeId: identity.id,
+      nodeSecret: identity.secret,
+      servers: () => servers.all(),
+      pendingRegistration: () => undefined,
+    },
     sampler: simulatedSampler(allocations, deps),
     rpc,
     logger,

@@ -65,8 +65,7 @@ export class DnsServer {
     this.#deps = deps;
     this.#token = settings.token;
     const source = 'names' in services ? services : this.#connectNode(services);
-    const isDisconnected = (): boolean =>
-      (client?.pendingRegistration?.() ?? client?.heartbeatProblem?.()) !== undefined;
+    const isDisconnected = (): boolean => (client?.pendingRegistration() ?? client?.heartbeatProblem()) !== undefined;
     const { namespaces, shareShortNames } = settings;
     const catalog = new Catalog(namespaces, { ...deps, source, isDisconnected, shareShortNames });
     const options = { ...settings, ttlSeconds: settings.ttlMs / 1_000 };
@@ -129,13 +128,13 @@ export class DnsServer {
 
   #connectNode({ api, client }: NodeAccess): ServiceSource {
     // The first tasks start right after the registration, before which the node may read nothing.
-    const ignoreContacts = client.onDidContact?.(() => {
-      ignoreContacts?.();
+    const ignoreContacts = client.onDidContact(() => {
+      ignoreContacts();
       this.#catalog.refresh();
     });
     this.#unsubscribe.push(
       ignoreContacts,
-      api.onDidRestore?.(() => this.#catalog.refresh()),
+      api.onDidRestore(() => this.#catalog.refresh()),
     );
     return new NodeSource({
       client,

@@ -35,8 +35,8 @@ export interface Acl {
   allowHostVolumeOperation(volume: string, operation: string): boolean;
   allowHostVolume(volume: string): boolean;
 
-  /** Checks a resource that an extension adds. If an ACL lacks this method, only management tokens pass. */
-  allowResourceOperation?(resource: AclResource, name: string, capability: string): boolean;
+  /** Checks a resource that an extension adds. */
+  allowResourceOperation(resource: AclResource, name: string, capability: string): boolean;
 
   /** @param claim - the claim of a workload, which may read and list the variables of its own job; omit it for writes */
   allowVariableOperation(namespace: string, path: string, operation: string, claim?: WorkloadClaim): boolean;

@@ -89,7 +89,7 @@ export function allows(acl: Acl, ask: AclCheck): boolean {
     case 'Var':
       return acl.allowVariableOperation(ask.namespace, ask.path, ask.operation, ask.claim);
     case 'ResourceOp':
-      return acl.allowResourceOperation?.(ask.resource, ask.name, ask.capability) ?? acl.isManagement();
+      return acl.allowResourceOperation(ask.resource, ask.name, ask.capability);
     case 'VarSearch':
       return acl.allowVariableSearch(ask.namespace);
     case 'AgentDebug':

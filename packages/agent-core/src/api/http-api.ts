@@ -138,7 +138,7 @@ export class HttpApi implements Startable, Reloadable {
         roles: identity.roles,
         region: identity.region,
         authoritativeRegion: config.server.authoritativeRegion,
-        parameterDefaults: config.serviceDiscovery?.onlyHealthy === true ? { healthy: 'true' } : {},
+        parameterDefaults: config.serviceDiscovery.onlyHealthy ? { healthy: 'true' } : {},
       },
       {
         table,

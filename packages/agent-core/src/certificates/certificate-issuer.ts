@@ -101,7 +101,7 @@ export class CertificateIssuer implements Startable, Reloadable {
       const authority = await this.authority();
       const ca = issuerIn(authority.certificate, await readPem('tls.cert_file', tls.certFile));
       if (ca === undefined) return { problem: 'no CA in tls.ca_file has signed tls.cert_file' };
-      const outerAddress = outerEndpoint(advertise.http, { [OUTER_ADDRESS_TAG]: advertise.outer ?? '' });
+      const outerAddress = outerEndpoint(advertise.http, { [OUTER_ADDRESS_TAG]: advertise.outer });
       return {
         address: advertise.http,
         ...(outerAddress && { outerAddress }),

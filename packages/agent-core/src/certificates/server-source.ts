@@ -106,7 +106,7 @@ export class ServerSource implements CertificateSource {
       clock: this.#deps.clock,
       timeoutMs: CALL_TIMEOUT_MS,
     };
-    const remembered = (await this.#deps.client.rememberedServers?.()) ?? [];
+    const remembered = await this.#deps.client.rememberedServers();
     const { addresses } = await this.#deps.resolver.resolve(client.serverJoin.retryJoin, signal);
     const servers = [
       ...this.#deps.client.servers(),

@@ -27,7 +27,7 @@ export class RegionCheck implements HealthCheck {
   }
 
   check(): HealthResult {
-    const message = this.#client.region?.mismatch;
+    const message = this.#client.region.mismatch;
     return message === undefined ? HEALTHY : { ok: false, message };
   }
 }
@@ -43,7 +43,7 @@ export class FingerprintCheck implements HealthCheck {
   }
 
   check(): HealthResult {
-    const problem = this.#client.fingerprintProblem?.();
+    const problem = this.#client.fingerprintProblem();
     return problem === undefined ? HEALTHY : { ok: !problem.blocksPlacements, message: problem.message };
   }
 }
@@ -64,8 +64,8 @@ export class RegistrationCheck implements HealthCheck {
   }
 
   check(): HealthResult {
-    const pending = this.#client.pendingRegistration?.();
-    if (pending === undefined && this.#client.isRefused?.() === true) {
+    const pending = this.#client.pendingRegistration();
+    if (pending === undefined && this.#client.isRefused()) {
       return { ok: false, message: 'the servers no longer admit this node, which needs a new introduction' };
     }
     // A development agent registers with itself, within moments of its start.
@@ -85,7 +85,7 @@ export class HeartbeatCheck implements HealthCheck {
   }
 
   check(): HealthResult {
-    const problem = this.#client.heartbeatProblem?.();
+    const problem = this.#client.heartbeatProblem();
     if (problem === undefined) return HEALTHY;
     return {
       ok: true,

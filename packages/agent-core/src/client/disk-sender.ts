@@ -13,9 +13,8 @@ export class DiskSender implements RpcContribution, Startable {
   readonly #client: ClientRuntime;
 
   constructor(client: ClientRuntime) {
-    const exportDisk = client.exportDisk?.bind(client);
     this.#client = client;
-    this.endpoints = exportDisk === undefined ? [] : [rpcStreamEndpoint(DiskSend, (order) => exportDisk(order))];
+    this.endpoints = [rpcStreamEndpoint(DiskSend, (order) => client.exportDisk(order))];
   }
 
   start(): Promise<void> {
@@ -23,6 +22,6 @@ export class DiskSender implements RpcContribution, Startable {
   }
 
   async stop(options: { readonly signal: AbortSignal }): Promise<void> {
-    await this.#client.deliverDisks?.(options);
+    await this.#client.deliverDisks(options);
   }
 }

@@ -70,7 +70,7 @@ export class RestartAnnouncer {
   async announce(): Promise<void> {
     const { client, rpc, logger } = this.#deps;
     // A copy would speak for the original.
-    if (client.heldBack?.() !== undefined) return;
+    if (client.heldBack() !== undefined) return;
     try {
       const { waitMs } = await callAny(NodeAnnounceRestart, proofOf(client), { servers: client.servers(), rpc });
       logger.info('told the servers of the restart', { wait_ms: waitMs });

@@ -19,7 +19,12 @@ async function shutDown({ answer, options }: Setup) {
     requests.push(request);
     return { status: answer(server, clock.now()) } as never;
   };
-  const client = { nodeId: 'n1', nodeSecret: new Secret('secret'), servers: () => ['s1', 's2'] };
+  const client = {
+    nodeId: 'n1',
+    nodeSecret: new Secret('secret'),
+    servers: () => ['s1', 's2'],
+    heldBack: () => undefined,
+  };
   const drain = new ShutdownDrain({ ...OPTIONS, ...options }, { client, rpc: { call }, clock, logger });
   const ended = drain.run(new AbortController()).then((isDrained) => ({ isDrained, elapsedMs: clock.now() }));
   await clock.advance(200_000);

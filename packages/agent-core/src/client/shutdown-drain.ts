@@ -102,7 +102,7 @@ export async function callServers<Request, Reply>(
   const giveUpAtMs = clock.monotonic() + UNREACHABLE_MS;
   for (;;) {
     // A copy would drain the original.
-    const heldBack = client.heldBack?.();
+    const heldBack = client.heldBack();
     if (heldBack !== undefined) throw new Error(heldBack);
     const errors: unknown[] = [];
     for (const server of client.servers()) {

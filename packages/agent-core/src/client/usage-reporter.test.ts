@@ -11,7 +11,12 @@ async function sentOfNine(answer: () => Promise<{ readonly intervalMs: number }>
   const call = jest.fn((_server: string, _method: unknown, _report: UsageReport) => answer());
   let sample: (report: UsageReport) => void = () => undefined;
   await new UsageReporter({
-    client: { nodeId: 'n', nodeSecret: new Secret('s'), servers: () => ['server'] },
+    client: {
+      nodeId: 'n',
+      nodeSecret: new Secret('s'),
+      servers: () => ['server'],
+      pendingRegistration: () => undefined,
+    },
     sampler: { run: async (onSample) => void (sample = onSample) },
     rpc: { call: call as RpcClient['call'] },
     logger: silentLogger,

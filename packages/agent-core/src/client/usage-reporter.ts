@@ -43,7 +43,7 @@ export class UsageReporter implements Startable {
     const { signal } = this.#stopped;
     const [server] = client.servers();
     this.#samplesToSkip -= 1;
-    if (this.#samplesToSkip >= 0 || server === undefined || client.pendingRegistration?.() !== undefined) return;
+    if (this.#samplesToSkip >= 0 || server === undefined || client.pendingRegistration() !== undefined) return;
     const proof = { nodeId: client.nodeId, secretId: client.nodeSecret.reveal() };
     const report = { ...proof, host, allocations: allocations.slice(0, MAX_REPORTED_ALLOCATIONS) };
     try {

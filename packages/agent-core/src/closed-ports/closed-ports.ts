@@ -78,7 +78,7 @@ export class ClosedPorts extends DutyService {
    * @returns a promise only if there is anything to do, so that other agents begin their start at once
    */
   restore(): Promise<void> | undefined {
-    const isUsed = this.#deps.config.closePorts === true || (this.#file !== undefined && existsSync(this.#file));
+    const isUsed = this.#deps.config.closePorts || (this.#file !== undefined && existsSync(this.#file));
     return isUsed ? this.#restore() : undefined;
   }
 
@@ -86,8 +86,8 @@ export class ClosedPorts extends DutyService {
     const { config, filterOf, logger } = this.#deps;
     const text = this.#file === undefined ? '' : await readFile(this.#file, 'utf8').catch(() => '');
     const stored = tryDecodeJson(STORED, text);
-    const obstacle = config.closePorts === true ? obstacleIn(config) : undefined;
-    const isWanted = config.closePorts === true && obstacle === undefined;
+    const obstacle = config.closePorts ? obstacleIn(config) : undefined;
+    const isWanted = config.closePorts && obstacle === undefined;
     if (stored !== undefined && (!isWanted || stored.table !== this.#table)) await this.#remove(stored.table);
     if (obstacle !== undefined) {
       logger.error(`${NOT_CLOSED}: ${obstacle}`);

@@ -16,7 +16,7 @@ interface Exposure {
 export function exposureOf(config: AgentConfig, own: readonly string[]): Exposure {
   const { addresses, advertise, server } = config;
   const listeners: readonly Listener[] = server.enabled ? ['rpc', 'serf'] : ['http'];
-  const announced = [advertise.outer ?? '', ...listeners.map((name) => hostOf(advertise[name]))];
+  const announced = [advertise.outer, ...listeners.map((name) => hostOf(advertise[name]))];
   const publicAddresses = [...new Set([...own, ...announced])].filter(isPublicAddress);
   const bound = listeners.flatMap((name) => addresses[name].split(/\s+/)).map(unbracketHost);
   const leadsTo = (address: string, host: string): boolean => {

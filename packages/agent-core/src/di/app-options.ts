@@ -47,11 +47,11 @@ export function additionsOf(
   const names = extensions.map(({ name }) => name);
   const repeated = names.find((name, at) => names.indexOf(name) !== at);
   if (repeated !== undefined) throw invalidOptions(`extension "${repeated}" is loaded twice`);
-  for (const { name, strict } of config.extension ?? []) {
+  for (const { name, strict } of config.extension) {
     const problem = strictProblem(strict);
     if (problem !== undefined) throw invalidOptions(`extension "${name}": ${problem}`);
   }
-  const missing = (config as Partial<AgentConfig>).extension?.find(({ name }) => !names.includes(name));
+  const missing = config.extension.find(({ name }) => !names.includes(name));
   if (missing !== undefined) {
     throw invalidOptions(
       `extension "${missing.name}" is in the configuration, but was not loaded; use the option extensions, or pass on the host that runAgentCommand provides`,

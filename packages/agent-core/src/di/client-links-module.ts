@@ -57,17 +57,17 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
     ({ identity: { region }, client }) =>
       () => {
         // Servers refuse a node that they do not know. One that has had a region can be called even without a leader.
-        const pending = client.pendingRegistration?.();
-        if (pending !== undefined && (client.region?.epoch ?? '') === '') return undefined;
+        const pending = client.pendingRegistration();
+        if (pending !== undefined && client.region.epoch === '') return undefined;
         // A copy of a machine would take the calls for the original, so the servers get the chance to say so.
-        if (pending !== undefined && (pending.failure === undefined || client.heldBack?.() !== undefined))
+        if (pending !== undefined && (pending.failure === undefined || client.heldBack() !== undefined))
           return undefined;
         return { identity: { role: 'client' as const, region, id: client.nodeId }, secret: client.nodeSecret };
       },
   );
   onActivation(ReverseLink, (context, link) => {
     // Servers list the node from now on, so it must not stay unreachable until the link's next attempt.
-    context.get(ClientRuntime).onDidContact?.(() => link.wake());
+    context.get(ClientRuntime).onDidContact(() => link.wake());
     return link;
   });
   provide(
@@ -76,7 +76,7 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
     ({ client }) =>
       () =>
         // Each server would refuse the session, and both sides would log it.
-        client.isRefused?.() === true ? [] : client.servers(),
+        client.isRefused() ? [] : client.servers(),
   );
   provide(bind(ReverseLinkOptions), { config: AgentConfig }, ({ config: { rpc } }) => ({
     dialTimeoutMs: rpc.dialTimeoutMs,

@@ -53,7 +53,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     version: BUILD.fullVersion,
     serviceDiscovery: config.client.nomadServiceDiscovery ?? true,
     httpAddress: addresses.http,
-    outerAddress: config.advertise.outer ?? '',
+    outerAddress: config.advertise.outer,
   }));
   provide(
     bind(ClientRuntimeOptions),
@@ -95,9 +95,9 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         introToken: client.introToken,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
-        holdHostVolumes: client.holdHostVolumes ?? false,
+        holdHostVolumes: client.holdHostVolumes,
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
-        pidsLimits: { task: client.taskPidsLimit ?? 0, total: client.totalPidsLimit ?? 0 },
+        pidsLimits: { task: client.taskPidsLimit, total: client.totalPidsLimit },
         lists: client.options,
         maxKillTimeoutMs: client.maxKillTimeoutMs,
         prefetchImages: client.prefetchImages,
@@ -106,7 +106,7 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
           enabled: client.rollingRestart.enabled ?? true,
           unreachableTimeoutMs: client.rollingRestart.unreachableTimeoutMs,
         },
-        diskPressure: { ...client.diskPressure, enabled: client.diskPressure?.enabled ?? true },
+        diskPressure: client.diskPressure,
         garbage: {
           intervalMs: client.gcIntervalMs,
           maxDiskPercent: client.gcDiskUsageThreshold,

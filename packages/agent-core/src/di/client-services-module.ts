@@ -104,9 +104,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new HeartbeatCheck(client));
-  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) =>
-    progressCheck('client', () => client.stall?.()),
-  );
+  provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => progressCheck('client', () => client.stall()));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new FingerprintCheck(client));
   provide(
     bind(HealthCheck),

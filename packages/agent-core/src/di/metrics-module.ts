@@ -69,7 +69,7 @@ export const metricsModule = new ContainerModule(({ bind, rebind }) => {
     bind(MetricsRoutes),
     { config: AgentConfig, cache: MetricsCache, ports: ClosedPorts },
     ({ config: { telemetry }, ...deps }) =>
-      new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl === true }, deps),
+      new MetricsRoutes({ prometheus: telemetry.prometheusMetrics, requiresAcl: telemetry.requireAcl }, deps),
   );
   bind(HttpRouteContribution).toService(MetricsRoutes);
 });

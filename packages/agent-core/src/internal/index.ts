@@ -72,3 +72,4 @@ export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';
 export { InstalledVersion } from '../identity/installed-version.js';
 export { progressCheck } from '../health/progress-check.js';
 export { ADDRESSES_WAIT_MS, NodeGetAddresses } from '../rpc/address-methods.js';
+export type { ListedMembers } from '../di/wiring/service-members.js';

@@ -156,7 +156,7 @@ export class Agent {
    */
   async stopTasks(): Promise<boolean> {
     try {
-      return (await this.#deps.client?.stopTasks?.()) ?? true;
+      return (await this.#deps.client?.stopTasks()) ?? true;
     } catch (error) {
       this.#deps.logger.error('failed to stop the tasks', { error: errorMessage(error) });
       return false;

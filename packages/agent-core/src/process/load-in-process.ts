@@ -34,7 +34,7 @@ require('node:worker_threads').parentPort.on('message', ({ ms, line }) => {
  * uncaught error. SIGINT and SIGTERM have no listeners meanwhile, so that they end even a blocked process.
  */
 export async function loadInProcess(config: AgentConfig, process: NodeJS.Process): Promise<readonly LoadedExtension[]> {
-  if ((config.extension ?? []).length === 0) return [];
+  if (config.extension.length === 0) return [];
   // Extensions connect with `fetch` or libraries of their own.
   trustSystemByDefault();
   const watchdog = new Watchdog();

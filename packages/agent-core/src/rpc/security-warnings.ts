@@ -32,7 +32,7 @@ export class SecurityWarnings implements Startable, Reloadable {
 
   async reload(config: AgentConfig): Promise<void> {
     const { membership, logger } = this.#deps;
-    if (config.telemetry.requireAcl === true && !config.acl.enabled) {
+    if (config.telemetry.requireAcl && !config.acl.enabled) {
       logger.warn('telemetry.require_acl has no effect without ACLs; set acl.enabled');
     }
     if (membership === undefined || config.devMode || membership.localKeys().length > 0) return;

@@ -33,7 +33,7 @@ export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Comma
 export const configValidate = createConfigValidate('steppe');
 
 /** Only warnings, because the files may be meant for another machine. */
-function missingExtensions({ extension = [] }: AgentConfig): readonly string[] {
+function missingExtensions({ extension }: AgentConfig): readonly string[] {
   return extension.flatMap((block) => {
     try {
       resolveModule(block);

@@ -66,9 +66,9 @@ export class CommandTable {
 
 export const BUILT_IN = new CommandTable();
 
-/** The collision that makes a command line ambiguous. */
+/** The collision that makes a command line ambiguous. Any stops `upgrade`, which looks for what would no longer work. */
 export const collisionOf = (argv: readonly string[], { collisions }: LoadedTable): Collision | undefined =>
-  collisions.find(({ name }) => startsWith(argv, name.split(' ')));
+  collisions.find(({ name }) => argv[0] === 'upgrade' || startsWith(argv, name.split(' ')));
 
 /** A command line without the reserved prefix, with which it loads no extensions; `undefined` if it has none. */
 export function withoutReservedPrefix([first = '', ...rest]: readonly string[]): readonly string[] | undefined {

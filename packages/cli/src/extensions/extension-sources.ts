@@ -17,7 +17,7 @@ export function extensionSources(path: string): readonly ExtensionSource[] {
   );
   let config = defaultAgentConfig();
   for (const layer of layers) config = withSettings(config, layer);
-  const blocks = config.extension ?? [];
+  const blocks = config.extension;
   if (blocks.length === 0) throw new Error(`${path} has no extension block`);
   for (const block of blocks) {
     const problem = strictProblem(block.strict);

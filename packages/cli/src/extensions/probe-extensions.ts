@@ -1,25 +1,25 @@
 import { startProgram } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { delimiter } from 'node:path';
-import { collisionOf, PROBE_VARIABLE } from '../dispatch/command-table.js';
+import { PROBE_VARIABLE } from '../dispatch/command-table.js';
 import { extendTable } from './extended-table.js';
 
 /** Exit codes. Output would be mixed with that of the extensions. */
-const ANSWERS = { added: 86, builtIn: 87, broken: 88 };
+const ANSWERS = { collides: 86, harmless: 87, broken: 88 };
 const TIMEOUT_MS = 15_000;
 
 /**
- * Finds the paths of `STEPPE_EXTENSIONS` that have a command for this process's command line, which names a built-in one
- * too. Each is loaded in another process, so that one that exits, crashes or hangs cannot stop the built-in command.
+ * Finds the paths of `STEPPE_EXTENSIONS` that have a command with the name of a built-in one.
+ * Each is loaded in another process, so that one that exits, crashes or hangs cannot stop the built-in command.
  */
 export async function probeExtensions(
   paths: string,
 ): Promise<{ readonly usable: string; readonly problems: readonly string[] }> {
   const all = [...new Set(paths.split(delimiter).filter((path) => path !== ''))];
   const answers = await Promise.all(all.map(probe));
-  const broken = all.filter((_, at) => answers[at] !== ANSWERS.added && answers[at] !== ANSWERS.builtIn);
+  const broken = all.filter((_, at) => answers[at] !== ANSWERS.collides && answers[at] !== ANSWERS.harmless);
   return {
-    usable: all.filter((_, at) => answers[at] === ANSWERS.added).join(delimiter),
+    usable: all.filter((_, at) => answers[at] === ANSWERS.collides).join(delimiter),
     problems: broken.map(
       (path) =>
         `Ignoring ${path} of STEPPE_EXTENSIONS, which does not load properly; \`steppe help\` loads it too, and shows why`,
@@ -39,8 +39,8 @@ async function probe(path: string): Promise<unknown> {
 }
 
 /** @returns the exit code of the other process */
-export async function answerProbe(argv: readonly string[], paths: string): Promise<number> {
+export async function answerProbe(paths: string): Promise<number> {
   const loaded = await extendTable([], paths);
-  if (collisionOf(argv, loaded) !== undefined) return ANSWERS.added;
-  return loaded.problems.length > 0 ? ANSWERS.broken : ANSWERS.builtIn;
+  if (loaded.collisions.length > 0) return ANSWERS.collides;
+  return loaded.problems.length > 0 ? ANSWERS.broken : ANSWERS.harmless;
 }

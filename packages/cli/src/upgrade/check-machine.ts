@@ -28,7 +28,7 @@ export async function checkAgent({ paths, loaded }: Installation, host: SetupHos
     askLocalVersion(paths, config, signal),
   );
   const found = { subject, config, runningVersion };
-  if ((config.extension ?? []).length === 0) return { ...found, problems: [], warnings: [] };
+  if (config.extension.length === 0) return { ...found, problems: [], warnings: [] };
   const candidate = { paths, dataDir: config.dataDir, layout: findLayout(paths, config, host) };
   const { problem, warnings } = await tryVersion(candidate, host);
   return { ...found, problems: problem === undefined ? [] : [problem], warnings };

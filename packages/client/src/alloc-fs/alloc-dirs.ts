@@ -55,7 +55,7 @@ export interface AllocDirs {
    */
   open(allocId: string, tasks: readonly string[], options: { readonly isPrivate: boolean }): Promise<void>;
   /** Makes the user of an isolated task the owner of its files. */
-  handOver?(allocId: string, task: string, owner: FileOwner): Promise<void>;
+  handOver(allocId: string, task: string, owner: FileOwner): Promise<void>;
   /**
    * Writes an identity token of the task, readable only by its owner. @param path - token file, relative to the task's
    * directory
@@ -63,7 +63,7 @@ export interface AllocDirs {
    */
   writeToken(allocId: string, task: string, path: string, token: string): Promise<void>;
   /** Frees the memory that holds the secrets of an allocation that has ended. */
-  discardSecrets?(allocId: string): Promise<void>;
+  discardSecrets(allocId: string): Promise<void>;
   remove(allocId: string): Promise<void>;
   /**
    * Lists all allocation directories, whichever agent created them; empty if another running agent also uses this directory.

@@ -82,7 +82,7 @@ export class AllocReconciler {
         logger.error('failed to restore allocation', { alloc_id: allocation.id, error: errorMessage(error) });
       }
     }
-    for (const { id } of store.unreadable?.() ?? []) this.#unreadable.add(id);
+    for (const { id } of store.unreadable()) this.#unreadable.add(id);
     await leftovers.load();
     this.#cores.reconcile();
     for (const runner of table.runners()) this.#start(runner);

@@ -42,7 +42,7 @@ export interface AllocStore {
   /** Returns all readable records; the agent fetches the other allocations from the servers again. */
   load(): Promise<readonly AllocRecord[]>;
   /** The allocations whose records the last `load` could not read. Their tasks may be running, and their data is needed. */
-  unreadable?(): readonly { readonly id: string; readonly reason: string }[];
+  unreadable(): readonly { readonly id: string; readonly reason: string }[];
   /** Resolves when the record is stored. A crash leaves either the previous record or this one. */
   save(record: AllocRecord): Promise<void>;
   remove(allocId: string): Promise<void>;

@@ -134,6 +134,7 @@ function hasContent(file: string, text: string): boolean {
 /** Used by agents without persistent state. */
 export const noAllocStore: AllocStore = {
   load: () => Promise.resolve([]),
+  unreadable: () => [],
   save: () => Promise.resolve(),
   remove: () => Promise.resolve(),
 };

@@ -210,12 +210,12 @@ export interface TaskHookContext {
   /** The latest token of the default identity, which the task uses for the API; `undefined` if there is none. */
   token(): string | undefined;
   /** The latest token of any identity of the task; `undefined` if there is none, as after a restart of the agent. */
-  tokenOf?(identity: string): string | undefined;
+  tokenOf(identity: string): string | undefined;
   /**
    * Asks the servers for a new token, which only the caller gets. Rejects if they are unreachable or refuse.
    * @returns `undefined` if the task has no such identity
    */
-  requestToken?(identity: string): Promise<string | undefined>;
+  requestToken(identity: string): Promise<string | undefined>;
   /** `undefined` while the task does not run. */
   running(): RunningTask | undefined;
   /** Executes a command in the task. Rejects with CLIENT_TASK_NOT_RUNNING or CLIENT_COMMAND_UNSUPPORTED. */
@@ -229,13 +229,13 @@ export interface TaskHookContext {
    * Rejects with CLIENT_TASK_NOT_RUNNING.
    * @returns `queued` as soon as a restart that waits is stored, and `restarted` when the task has been stopped
    */
-  rollingRestart?(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
+  rollingRestart(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
   /**
    * Restarts an unhealthy task in the turn of its allocation, unless it is no longer due by then. No restart policy applies.
    * @param isDue - learns whether the turn is one that the servers give
    * @returns whether the restart has begun @internal
    */
-  restartInTurn?(cause: UntimedEvent, isDue: (isGranted: boolean) => boolean): Promise<boolean>;
+  restartInTurn(cause: UntimedEvent, isDue: (isGranted: boolean) => boolean): Promise<boolean>;
   /** Stops the task because it is not healthy; its restart policy decides about the next start. */
   restartUnhealthy(cause: UntimedEvent): void;
   /** Rejects with CLIENT_TASK_NOT_RUNNING or DRIVER_SIGNAL_INVALID. @param reason - shown in the event */

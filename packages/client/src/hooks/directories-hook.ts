@@ -45,7 +45,7 @@ export class DirectoriesHook implements AttachedHook {
 
   async tearDown(): Promise<void> {
     // Nothing waits for the unmount, and removing the allocation tries again.
-    this.#deps.directories.discardSecrets?.(this.#allocation.id).catch(() => undefined);
+    this.#deps.directories.discardSecrets(this.#allocation.id).catch(() => undefined);
   }
 
   /** Gives tasks that run as other users access to their directories. */
@@ -64,7 +64,7 @@ export class DirectoriesHook implements AttachedHook {
       if (defaultUser === undefined || process.getuid?.() !== 0) continue;
       // The driver reports a user who cannot be found.
       const user = await findUser(task.user || defaultUser).catch(() => undefined);
-      if (user !== undefined) await directories.handOver?.(id, task.name, user);
+      if (user !== undefined) await directories.handOver(id, task.name, user);
     }
   }
 }

@@ -133,7 +133,7 @@ export class IdentityHook implements AttachedHook {
       const maxWaitMs = Math.min(...restarting.map(({ ttlMs }) => ttlMs / 4));
       const cause = TASK_EVENTS.restartSignaled(newToken(first));
       // Not awaited, because tokens have to be renewed while the task stops.
-      void (context.rollingRestart?.(cause, { maxWaitMs }) ?? context.restart(cause));
+      void context.rollingRestart(cause, { maxWaitMs });
       if (context.running() === undefined) return;
     }
     for (const identity of renewed.filter(({ changeMode }) => changeMode === 'signal')) {

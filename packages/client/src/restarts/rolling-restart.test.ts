@@ -69,7 +69,7 @@ class Instance {
   /** Asks for a restart that is due while its checks fail. */
   heal(): Promise<boolean> | undefined {
     this.health = 'failing';
-    return this.#tasks[0]?.restartInTurn?.(TASK_EVENTS.restartSignaled('sick'), () => this.health === 'failing');
+    return this.#tasks[0]?.restartInTurn(TASK_EVENTS.restartSignaled('sick'), () => this.health === 'failing');
   }
 
   async restartAgent(): Promise<void> {

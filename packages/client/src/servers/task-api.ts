@@ -14,7 +14,7 @@ export interface TaskApi {
   /**
    * Calls `listener` when a restore has invalidated the indexes of earlier replies. Returns a function that removes it.
    */
-  onDidRestore?(listener: () => void): () => void;
+  onDidRestore(listener: () => void): () => void;
   /** Serves any request that arrives on a task's socket. Each one needs a token. */
   handle(request: IncomingMessage, response: ServerResponse): void;
 }
@@ -33,7 +33,7 @@ export interface ConsulApi extends Pick<TaskApi, 'get'> {
   /** The agent's own token, which tasks may use if the configuration allows it; `undefined` without one. */
   readonly token: string | undefined;
   /** Returns the resources that a token may not read; `undefined` if Consul has no ACLs, or does not tell. */
-  findDenied?(
+  findDenied(
     resources: readonly ConsulResource[],
     options: { readonly token: string | undefined; readonly signal: AbortSignal },
   ): Promise<readonly ConsulResource[] | undefined>;

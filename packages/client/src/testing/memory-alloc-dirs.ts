@@ -43,4 +43,8 @@ export class MemoryAllocDirs implements AllocDirs {
   async remove(allocId: string): Promise<void> {
     this.directories.delete(allocId);
   }
+
+  async handOver(): Promise<void> {}
+
+  async discardSecrets(): Promise<void> {}
 }

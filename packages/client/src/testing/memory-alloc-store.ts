@@ -2,6 +2,7 @@ import type { AllocRecord, AllocStore } from '../alloc/alloc-record.js';
 
 /** Stores copies of records in memory, as a disk would. */
 export class MemoryAllocStore implements AllocStore {
+  readonly unreadable = (): readonly never[] => [];
   readonly records = new Map<string, AllocRecord>();
   isFull = false;
 

@@ -47,7 +47,7 @@ function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string):
       given === '' ? defaultAdvertise(name, addresses[name].split(/\s+/)[0] ?? '', config.devMode, interfaces) : given;
     return withPort(host, config.ports[name]);
   };
-  const outer = fillHosts(config.advertise.outer ?? '', 'advertise.outer');
+  const outer = fillHosts(config.advertise.outer, 'advertise.outer');
   if (outer !== '' && (isIP(outer) === 0 || /^[0.:]+$/.test(outer)))
     throw invalid(
       'advertise.outer',

@@ -49,7 +49,7 @@ function providerWarnings(config: AgentConfig): readonly string[] {
     const schema = BUILT_IN_PROVIDERS.get(provider);
     if (schema === undefined) {
       const advice = 'Unless an extension contributes it, use exec=PROGRAM';
-      return config.extension?.length ? [] : [`WARNING: ${place}: provider=${provider} is not built in. ${advice}.`];
+      return config.extension.length > 0 ? [] : [`WARNING: ${place}: provider=${provider} is not built in. ${advice}.`];
     }
     const unknown = unknownJoinKeys(settings, [...schema.publicKeys, ...schema.secretKeys]);
     return unknown.concat(schema.warning?.(settings) ?? []).map((text) => `WARNING: ${place}: ${text}.`);

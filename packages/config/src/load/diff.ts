@@ -1,6 +1,6 @@
 import { Secret } from '@steppe/values';
 import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
-import { defaultsOf, fieldName, type Block, type BlockField, type Field } from '../schema/field.js';
+import { fieldName, type Block, type Field } from '../schema/field.js';
 
 /** Dotted keys of the settings that differ, without their values. */
 export interface ConfigDiff {
@@ -26,19 +26,13 @@ function overlay(before: Settings, after: Settings, schema: Block): Settings {
   const entries = Object.entries(schema).map(([key, field]) => {
     const name = fieldName(key, field);
     const [old, now] = [before[name], after[name]];
-    if (field.kind === 'block') return [name, overlay(filled(old, field), filled(now, field), field.block)];
+    if (field.kind === 'block') return [name, overlay(old as Settings, now as Settings, field.block)];
     return [name, field.reload === true ? now : old];
   });
   return { ...before, ...Object.fromEntries(entries) };
 }
 
 type Settings = Readonly<Record<string, unknown>>;
-
-/** A configuration that was built in code may lack an optional block, or some of its settings. */
-const filled = (settings: unknown, { block, isOptional }: BlockField): Settings =>
-  isOptional === true || settings === undefined
-    ? { ...defaultsOf(block), ...(settings as Settings | undefined) }
-    : (settings as Settings);
 
 function changedFields(
   before: Settings,
@@ -50,7 +44,7 @@ function changedFields(
     const name = fieldName(key, field);
     const [old, now] = [before[name], after[name]];
     const here = [...path, key];
-    if (field.kind === 'block') return changedFields(filled(old, field), filled(now, field), field.block, here);
+    if (field.kind === 'block') return changedFields(old as Settings, now as Settings, field.block, here);
     return isEqual(old, now) ? [] : [{ key: here.join('.'), field }];
   });
 }

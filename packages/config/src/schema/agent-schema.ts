@@ -36,8 +36,6 @@ const OVERLOAD = { wire: false, reload: true } as const;
 const PORT = { min: 1, max: 65_535 };
 const OPEN = { isOpen: true };
 const FRACTIONAL = { isFractional: true };
-export const DEFAULT_MAX_LOGINS = 1_000;
-export const DEFAULT_REQUEST_LIMITS = { active: 32, queued: 1_024, queueSeconds: 3 } as const;
 
 /** Maximum number of concurrent streams of a kind, per token and in total. */
 const streamLimits = { max_per_token: int(64, { min: 1 }), max_total: int(512, { min: 1 }) };
@@ -53,11 +51,6 @@ const serverJoin = {
 
 /** Steppe only: limits of the files that jobs carry, for one upload and for the region. */
 const uploads = { max_size: size('2GiB'), max_total_size: size('20GiB') };
-/** For configurations that are built in code, which may lack the block. */
-export const DEFAULT_UPLOAD_LIMITS = {
-  maxSizeBytes: uploads.max_size.default,
-  maxTotalSizeBytes: uploads.max_total_size.default,
-} as const;
 
 /** Steppe only: storage of the region's state. */
 const state = {
@@ -181,7 +174,7 @@ const server = {
           halt_restarts: bool(),
           strict_namespaces: bool(),
         },
-        { wire: false, isOptional: true },
+        { wire: false },
       ),
     },
     { ...OPEN, nullByDefault: true },
@@ -439,7 +432,7 @@ export const AGENT_SCHEMA = {
     token_min_expiration_ttl: duration('1m'),
     token_max_expiration_ttl: duration('24h'),
     /** Steppe only. */
-    max_logins_per_subject: int(DEFAULT_MAX_LOGINS, { min: 1, wire: false }),
+    max_logins_per_subject: int(1_000, { min: 1, wire: false }),
   }),
   tls: block(tls, { wire: 'TLSConfig' }),
   limits: block(
@@ -451,9 +444,9 @@ export const AGENT_SCHEMA = {
       }),
       http_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'HTTPMaxConnsPerClient' }),
       /** Steppe only: how a server admits requests for its state. */
-      http_max_active_requests: int(DEFAULT_REQUEST_LIMITS.active, { ...OVERLOAD, zeroCounts: true }),
-      http_max_queued_requests: int(DEFAULT_REQUEST_LIMITS.queued, { ...OVERLOAD, zeroCounts: true }),
-      http_max_queue_time: duration(`${DEFAULT_REQUEST_LIMITS.queueSeconds}s`, { ...OVERLOAD, min: 100 }),
+      http_max_active_requests: int(32, { ...OVERLOAD, zeroCounts: true }),
+      http_max_queued_requests: int(1_024, { ...OVERLOAD, zeroCounts: true }),
+      http_max_queue_time: duration('3s', { ...OVERLOAD, min: 100 }),
       rpc_handshake_timeout: duration('5s', { ...LIMIT_DURATION, parseError: 'error parsing rpc_handshake_timeout' }),
       rpc_max_conns_per_client: int(100, { ...LIMIT_COUNT, wire: 'RPCMaxConnsPerClient' }),
     },
@@ -502,7 +495,7 @@ export const AGENT_SCHEMA = {
       strict: nullableBool(undefined),
       config: free({ isPlain: true }),
     },
-    { wire: false, isOptional: true },
+    { wire: false },
   ),
   keyring: noEffect(
     namedBlocks(
@@ -514,11 +507,11 @@ export const AGENT_SCHEMA = {
   /** Steppe only: an audit log of writes and of reads of secrets. */
   audit_log: block({ enabled: bool(), path: string(), wait_for_disk: bool() }, { wire: false }),
   /** Steppe only: which instances the API returns for a service. */
-  service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false, isOptional: true }),
+  service_discovery: block(SERVICE_DISCOVERY_SETTINGS, { wire: false }),
   /** Steppe only: a DNS server for services. */
-  dns: block(DNS_SETTINGS, { wire: false, isOptional: true }),
+  dns: block(DNS_SETTINGS, { wire: false }),
   /** Steppe only: sends the logs of tasks and of the agent to an OpenTelemetry receiver. */
-  otlp: block(OTLP_SETTINGS, { wire: false, isOptional: true }),
+  otlp: block(OTLP_SETTINGS, { wire: false }),
   /** Steppe only: limits on the overhead of profiling. */
   profiling: block(
     {
@@ -537,46 +530,8 @@ export const AGENT_SCHEMA = {
 
 type Settings = ConfigOf<typeof AGENT_SCHEMA>;
 
-/** Keys that a release adds are optional, so that configurations built in code still compile. */
-type WithOptional<T, Key extends keyof T> = Omit<T, Key> & Partial<Pick<T, Key>>;
-
 /** The complete configuration of an agent with every default filled in. */
-export type AgentConfig = Omit<
-  Settings,
-  | 'extension'
-  | 'serviceDiscovery'
-  | 'dns'
-  | 'otlp'
-  | 'acl'
-  | 'advertise'
-  | 'auditLog'
-  | 'client'
-  | 'closePorts'
-  | 'limits'
-  | 'server'
-  | 'telemetry'
-> & {
-  readonly advertise: WithOptional<Settings['advertise'], 'outer'>;
-  readonly closePorts?: Settings['closePorts'];
-  readonly acl: WithOptional<Settings['acl'], 'maxLoginsPerSubject'>;
-  readonly auditLog: WithOptional<Settings['auditLog'], 'waitForDisk'>;
-  readonly client: WithOptional<
-    Settings['client'],
-    'taskPidsLimit' | 'totalPidsLimit' | 'diskPressure' | 'holdHostVolumes'
-  >;
-  readonly limits: WithOptional<
-    Settings['limits'],
-    'httpMaxActiveRequests' | 'httpMaxQueuedRequests' | 'httpMaxQueueTimeMs'
-  >;
-  readonly server: WithOptional<Omit<Settings['server'], 'defaultSchedulerConfig'>, 'uploads'> & {
-    readonly defaultSchedulerConfig: WithOptional<Settings['server']['defaultSchedulerConfig'], 'safeguards'>;
-  };
-  readonly telemetry: WithOptional<Settings['telemetry'], 'requireAcl'>;
-  readonly serviceDiscovery?: Settings['serviceDiscovery'];
-  readonly dns?: WithOptional<Settings['dns'], 'nodeNamespaces' | 'aRecordLimit' | 'shareShortNames'>;
-  readonly otlp?: Partial<Settings['otlp']>;
-  /** The `extension` blocks, in the order in which they are loaded. */
-  readonly extension?: readonly WithOptional<Settings['extension'][number], 'strict'>[];
+export type AgentConfig = Settings & {
   /** Set by `-dev`: both roles on loopback, without persistence. */
   readonly devMode: boolean;
   /** The files that were loaded, in order. */

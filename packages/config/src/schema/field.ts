@@ -108,8 +108,6 @@ export interface BlockField<B extends Block = Block> extends FieldBase {
   readonly merge: 'settings' | 'whole';
   /** Values that the presence of the block implies for settings it omits, by TypeScript name. */
   readonly implied?: Readonly<Record<string, unknown>>;
-  /** Whether a configuration that was built in code may lack the block. */
-  readonly isOptional?: boolean;
 }
 /** Blocks identified by their label or `name`; a later block is merged into the earlier one of the same name. */
 export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
@@ -119,8 +117,6 @@ export interface NamedBlocksField<B extends Block = Block> extends FieldBase {
   readonly keyless?: Block;
   /** Name of a block without one; if not empty, a block of that name always exists. */
   readonly defaultName: string;
-  /** Whether a configuration that was built in code may lack the setting. */
-  readonly isOptional?: boolean;
   /** Aliases of block names. Errors in their `config` are only warnings, because earlier releases did not read it. */
   readonly aliases?: Readonly<Record<string, string>>;
   /** What the setting `config` of a block may contain, by the block's name. Without an entry, it may contain anything. */

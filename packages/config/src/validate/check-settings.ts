@@ -5,23 +5,6 @@ import { fieldName, type Block } from '../schema/field.js';
 import type { Layer } from '../schema/layer.js';
 import { checkNamed, checkValue, OUTSIDE_SCHEMA, refuseUnknownKeys } from './setting-checks.js';
 
-/** Settings that `AgentConfig` makes optional, because configurations of earlier versions lack them. */
-const NEWER: ReadonlySet<string> = new Set([
-  'config.acl.maxLoginsPerSubject',
-  'config.advertise.outer',
-  'config.auditLog.waitForDisk',
-  'config.client.diskPressure',
-  'config.client.holdHostVolumes',
-  'config.client.taskPidsLimit',
-  'config.client.totalPidsLimit',
-  'config.closePorts',
-  'config.limits.httpMaxActiveRequests',
-  'config.limits.httpMaxQueuedRequests',
-  'config.limits.httpMaxQueueTimeMs',
-  'config.server.uploads',
-  'config.telemetry.requireAcl',
-]);
-
 /**
  * Validates a configuration that was built in code rather than decoded from files.
  * @throws CONFIG_INVALID naming a setting that is unknown or missing, has the wrong type or an unknown value
@@ -43,10 +26,9 @@ function checkBlock(
   for (const [key, field] of Object.entries(schema)) {
     const name = fieldName(key, field);
     const value: unknown = Object.getOwnPropertyDescriptor(values, name)?.value;
-    if (value === undefined && (isPartial || 'isOptional' in field || NEWER.has(`${path}.${name}`))) continue;
+    if (value === undefined && isPartial) continue;
     checkValue(value, field, `${path}.${name}`, key);
-    if (field.kind === 'block')
-      checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial: isPartial || 'isOptional' in field });
+    if (field.kind === 'block') checkBlock(value as Layer, field.block, `${path}.${name}`, { isPartial });
     if (field.kind !== 'namedBlocks') continue;
     for (const [at, item] of (value as readonly unknown[]).entries()) {
       checkNamed(item, `${path}.${name}[${at}]`);

@@ -7,7 +7,7 @@ const NAME = /^[A-Za-z0-9][\w.-]{0,127}$/;
 const MAX_TIMEOUT_MS = 3_600_000;
 
 /** The key and the message of the first invalid `extension` block. */
-export function extensionProblem({ extension = [] }: AgentConfig): readonly [string, string] | undefined {
+export function extensionProblem({ extension }: AgentConfig): readonly [string, string] | undefined {
   for (const { name, module, timeoutMs, strict } of extension) {
     const block = `extension ${goQuote(shorten(name))}`;
     if (name === '') return ['extension', 'an extension block needs a name, as in: extension "policy" { ... }'];

@@ -93,7 +93,7 @@ export class StateSource implements ServiceSource {
     const state = this.#state;
     if (index > 0) await state.waitBeyond(target, index, { timeoutMs: WAIT_MS, signal });
     // An empty state would deny that any service exists.
-    if (state.isLoaded === false) throw new Error('this server has not loaded the state yet');
+    if (!state.isLoaded) throw new Error('this server has not loaded the state yet');
     return { index: state.index, value: select(state.snapshot()) };
   }
 }

@@ -36,7 +36,7 @@ export const dnsModule = new ContainerModule(({ bind }) => {
         // Starts before the client node, whose tasks need it, and stops after it.
         phase: 'membership',
         start: async () => {
-          if (config.dns?.enabled !== true) return;
+          if (!config.dns.enabled) return;
           const client = findClient();
           const services = (await loadStateSource?.()) ?? (api && client && { api, client });
           if (services === undefined) return;
@@ -53,6 +53,6 @@ export const dnsModule = new ContainerModule(({ bind }) => {
   bind(Startable).toService(Dns);
   bind(Reloadable).toService(Dns);
   provide(bind(TaskNameServer), { config: AgentConfig, dns: Dns }, ({ config, dns }) =>
-    config.dns?.enabled === true ? dns : undefined,
+    config.dns.enabled ? dns : undefined,
   );
 });

@@ -19,7 +19,7 @@ export const dnsStateModule = new ContainerModule(({ bind }) => {
   });
   provide(bind(NodeServices), { config: AgentConfig, state: StateStore }, ({ config, state }): NodeServices => {
     let { dns } = config;
-    const allowed = (): readonly string[] => dns?.nodeNamespaces ?? [];
+    const allowed = (): readonly string[] => dns.nodeNamespaces;
     const endpoint = rpcEndpoint(NodeGetServices, async (request, { signal }) => {
       const { serveNode } = await import('../nodes/serve-node.js');
       return serveNode(request, { state, allowed, signal });

@@ -57,9 +57,9 @@ export class NodeSource implements ServiceSource {
   async #call(query: Query, { index, signal }: BlockingRead): Promise<Versioned<readonly Service[]> | undefined> {
     const { client, rpc, hasToken } = this.#deps;
     if (hasToken() && !isIngress(query.namespace, query.service)) return undefined;
-    const { mismatch, epoch = '' } = client.region ?? {};
+    const { mismatch, epoch } = client.region;
     if (mismatch !== undefined) throw new Error(mismatch);
-    if (client.isRefused?.() === true) throw new AccessDenied(NOT_ADMITTED);
+    if (client.isRefused()) throw new AccessDenied(NOT_ADMITTED);
     const server = client.servers().find((each) => each !== this.#failed) ?? client.servers()[0];
     if (server === undefined) throw new Error('no servers');
     const request = { ...query, nodeId: client.nodeId, secretId: client.nodeSecret.reveal(), minIndex: index, epoch };

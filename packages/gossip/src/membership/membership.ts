@@ -17,7 +17,7 @@ export interface Membership {
   /** All members, including this one. Returns the same frozen array until something changes. */
   members(): readonly Member[];
   /** Members that have left and are no longer listed, for a day after their removal or until they return. */
-  pruned?(): readonly Member[];
+  pruned(): readonly Member[];
   /**
    * Joins the pools at the given addresses: `ip`, `ip:port`, `[ipv6]:port`, a name with an optional port, or any of
    * these after `nodename/`. Never rejects because an address fails.

@@ -32,9 +32,9 @@ export interface CallerAccess {
   caller(): ResolvedCaller | Promise<ResolvedCaller>;
   allows(requirement: Requirement): Promise<boolean>;
   demand(requirement: Requirement): Promise<void>;
-  permissions?(): Promise<Acl>;
+  permissions(): Promise<Acl>;
   /** Records that the handler has read the credential. */
-  noteInspection?(): void;
+  noteInspection(): void;
   /** See {@link ApiRequest.signal}. */
   signal(): AbortSignal;
 }
@@ -132,7 +132,7 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
 
   /** The credential as presented, for services that check it again elsewhere. */
   get token(): Secret | undefined {
-    this.#access.noteInspection?.();
+    this.#access.noteInspection();
     return this.#call.token;
   }
 
@@ -149,7 +149,7 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
 
   /** The caller's permissions, for a handler that filters its reply by them. @throws as `TokenResolver.resolve` */
   async permissions(): Promise<Acl> {
-    return this.#access.permissions?.() ?? (await this.caller()).acl;
+    return this.#access.permissions();
   }
 
   /** Whether the caller passes a check; an invalid credential fails every check. */

@@ -37,8 +37,7 @@ export class NamespaceCache<T extends Dependencies> {
 
   #stampOf(own: string, { rivals, nodeIds }: Dependencies): string {
     const snapshot = this.#state.snapshot();
-    const indexOf = (table: Table, namespace: string): number =>
-      this.#state.changeIndex?.({ table, namespace }) ?? snapshot.tableIndex(table);
+    const indexOf = (table: Table, namespace: string): number => this.#state.changeIndex({ table, namespace });
     return [
       ...[JOB_VERSIONS, ALLOCATIONS].map((table) => indexOf(table, INGRESS_JOB.namespace)),
       ...this.#tables.map((table) => indexOf(table, own)),

@@ -2,7 +2,6 @@ import type { TokenLimits } from '@steppe/acl';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { DEFAULT_MAX_LOGINS } from '@steppe/config/internal';
 import { StateReads } from '@steppe/region';
 import {
   AUTH_METHOD_EVENTS,
@@ -39,7 +38,7 @@ export const authMethodsModule = new ContainerModule(({ bind }) => {
       new LoginTokens(
         {
           ...limitsOf(config),
-          maxPerSubject: config.acl.maxLoginsPerSubject ?? DEFAULT_MAX_LOGINS,
+          maxPerSubject: config.acl.maxLoginsPerSubject,
           isAuthoritative: isAuthoritative(config, identity),
         },
         deps,

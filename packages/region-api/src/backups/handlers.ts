@@ -42,7 +42,7 @@ export class BackupHandlers implements HandlersOf<typeof BACKUPS_API> {
       CA: certificate,
       CAKey: key,
       CertificateTTL: formatDurationMs(tls.certificateTtlMs),
-      DNSNamespaces: dns?.nodeNamespaces ?? [],
+      DNSNamespaces: dns.nodeNamespaces,
       Datacenter: datacenter,
       GossipKeys: membership.localKeys().map((each) => each.reveal()),
       IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',

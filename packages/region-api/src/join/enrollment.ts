@@ -118,7 +118,7 @@ export class Enrollment {
     await state.catchUp().catch((error: unknown) => {
       throw isSteppeError(error, 'STATE_ENGINE_UNAVAILABLE') ? joinError('STATE_UNCONFIRMED') : error;
     });
-    if (state.isLoaded === false) throw joinError('STATE_UNCONFIRMED');
+    if (!state.isLoaded) throw joinError('STATE_UNCONFIRMED');
     return state.snapshot();
   }
 

@@ -135,7 +135,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       CA: ca,
       Certificate: certificate,
       Datacenter: datacenter,
-      DNSNamespaces: config().dns?.nodeNamespaces ?? [],
+      DNSNamespaces: config().dns.nodeNamespaces,
       Region: region,
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),

@@ -1,5 +1,4 @@
 import { serverDir } from '@steppe/agent-core/internal';
-import { DEFAULT_UPLOAD_LIMITS } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { StateReads } from '@steppe/region';
 import { UploadCollector, UploadFiles, UploadRegistry, UploadReplica } from '@steppe/region/internal';
@@ -41,7 +40,7 @@ export const uploadsModule = new ContainerModule(({ bind }) => {
       collector: UploadCollector,
       peers: UploadPeers,
     },
-    ({ config, ...deps }) => new UploadRegistry(config.server.uploads ?? DEFAULT_UPLOAD_LIMITS, deps),
+    ({ config, ...deps }) => new UploadRegistry(config.server.uploads, deps),
   );
   provide(
     bind(UPLOADS_API.handlers),

@@ -21,7 +21,7 @@ export class BootstrapRecord extends DutyService {
 
   hasLostState(): boolean {
     const [files, { state }] = [this.#files, this.#deps];
-    if (files === undefined || state.isLoaded === false) return false;
+    if (files === undefined || !state.isLoaded) return false;
     return state.snapshot().get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY) === undefined && expectsBootstrap(files);
   }
 

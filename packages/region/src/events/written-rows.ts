@@ -28,7 +28,7 @@ export function* writtenRowSteps<Row extends RowIndexes>(
     const { key, value, createIndex } = mutation;
     const stored = later?.get(table, key);
     // An unreadable row may have a placeholder.
-    if (stored?.modifyIndex === index && later?.unreadable?.(table).has(key) !== true) {
+    if (stored?.modifyIndex === index && later?.unreadable(table).has(key) !== true) {
       rows.push({ mutation, row: stored });
     } else {
       try {

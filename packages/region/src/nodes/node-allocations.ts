@@ -82,7 +82,7 @@ export class NodeAllocations {
     const own: WatchTarget = { where, ...SERVER_CHANGES };
     const others = volumeStamp === undefined ? [EPOCH] : [EPOCH, { table: HOST_VOLUMES, where }];
     // Without a count, only the store can tell that an allocation was removed before the request.
-    const hasMissed = count === undefined && (this.#state.changeIndex?.(own) ?? 0) > minIndex;
+    const hasMissed = count === undefined && this.#state.changeIndex(own) > minIndex;
     let known = count;
     for (;;) {
       // No variable holds the snapshot, since thousands of waiting polls would each keep an old state in memory.

@@ -94,7 +94,7 @@ export class StateReads {
   #indexOf(target: WatchTarget, snapshot: StateSnapshot): number {
     const { table } = target;
     if (ZERO_AT_FIRST.has(table) && writtenIndex(snapshot, table) === 0) return 0;
-    return this.#deps.state.changeIndex?.(target) ?? snapshot.tableIndex(table);
+    return this.#deps.state.changeIndex(target);
   }
 
   #read<T>(

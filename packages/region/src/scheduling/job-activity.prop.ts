@@ -28,11 +28,20 @@ const write = fc.record({
   evaluations: fc.array(evaluation, { maxLength: 2 }),
 });
 
+const where = <T>(rows: Iterable<T>, field: keyof T, value: string): readonly T[] =>
+  [...rows].filter((row) => row[field] === value);
+
 /** The ids that a forced garbage collection would delete. */
 async function garbageIn(state: CoreState, { clock, logger }: RegionFixture): Promise<readonly unknown[]> {
   const deleted: unknown[] = [];
   const note = async (...ids: readonly unknown[]): Promise<void> => void deleted.push(ids);
-  const store = { state: () => state, deleteEvaluations: note, deleteJobs: note, deleteNodes: note };
+  const store = {
+    state: () => state,
+    deleteEvaluations: note,
+    deleteJobs: note,
+    deleteNodes: note,
+    deleteDeployments: note,
+  };
   await new CoreScheduler({}, { store, clock, logger }).process({ jobId: 'force-gc' });
   return deleted;
 }
@@ -60,6 +69,18 @@ test('job status and garbage collection give the same results as reading all row
           allocations: () => view.allocations(),
           jobs: () => view.jobs(),
           nodes: () => view.nodes(),
+          deployments: () => view.deployments(),
+          hasTag: () => false,
+          hasClaims: () => false,
+          lookup: () => ({
+            job: ({ id }) => where(view.jobs(), 'id', id)[0],
+            allocation: (id) => where(view.allocations(), 'id', id)[0],
+            evaluationsOfJob: ({ id }) => where(view.evaluations(), 'jobId', id),
+            allocationsOfJob: ({ id }) => where(view.allocations(), 'jobId', id),
+            allocationsOfEvaluation: (id) => where(view.allocations(), 'evalId', id),
+            allocationsOfNode: (id) => where(view.allocations(), 'nodeId', id),
+            deploymentsOfJob: ({ id }) => where(view.deployments(), 'jobId', id),
+          }),
         };
         expect(await garbageIn(view, region)).toEqual(await garbageIn(tables, region));
       }

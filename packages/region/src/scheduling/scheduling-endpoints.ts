@@ -81,7 +81,7 @@ export class SchedulingEndpoints implements RpcContribution {
       ),
       answer(
         DeploymentReap,
-        done(async ({ ids }) => store.deleteDeployments?.(ids)),
+        done(async ({ ids }) => store.deleteDeployments(ids)),
       ),
     ];
   }

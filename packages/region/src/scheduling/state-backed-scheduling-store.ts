@@ -104,7 +104,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
   }
 
   /** Claims on volumes and evictions concern other jobs in ways that `write` does not check again. @internal */
-  canShareCommit?(plan: Plan): boolean {
+  canShareCommit(plan: Plan): boolean {
     const hasNoVolumes = (placed: Allocation): boolean =>
       jobOfAllocation(this.#state.snapshot(), placed)?.taskGroups.every(
         ({ volumes }) => Object.keys(volumes).length === 0,

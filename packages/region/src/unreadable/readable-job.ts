@@ -21,7 +21,7 @@ import { requireReadable, rowUnreadable, unreadableIn } from './unreadable-rows.
  */
 export function requireReadableInputs(reader: StateReader, { job, snapshotIndex }: Plan): void {
   // The row was still unreadable in the scheduler's snapshot.
-  if ((reader.repairIndex?.() ?? 0) > snapshotIndex) throw regionError('PLAN_PREDATES_REPAIR');
+  if (reader.repairIndex() > snapshotIndex) throw regionError('PLAN_PREDATES_REPAIR');
   requireReadableJob(reader, job);
 }
 

@@ -15,10 +15,10 @@ import { goQuote } from '@steppe/values';
 import { regionError, type RegionError } from '../errors.js';
 
 export const isUnreadable = (reader: StateReader, table: Table, key: string): boolean =>
-  reader.unreadable?.(table).has(key) === true;
+  reader.unreadable(table).has(key);
 
 export const unreadableIn = (reader: StateReader, table: Table): readonly UnreadableRow[] => [
-  ...(reader.unreadable?.(table).values() ?? []),
+  ...reader.unreadable(table).values(),
 ];
 
 /** Whether a job, or its current version, cannot be decoded. */

@@ -25,7 +25,7 @@ export function* versionsWith(reader: StateReader, upload: Upload): Iterable<Pic
 /** Whether a job version names an upload. An unreadable one may name any of its namespace. */
 export function isInUse(reader: StateReader, upload: Upload): boolean {
   const [version] = versionsWith(reader, upload);
-  const unreadable = [JOB_VERSIONS, APP_CONTENTS].flatMap((table) => [...(reader.unreadable?.(table).keys() ?? [])]);
+  const unreadable = [JOB_VERSIONS, APP_CONTENTS].flatMap((table) => [...reader.unreadable(table).keys()]);
   return version !== undefined || unreadable.some((key) => key.startsWith(`${upload.namespace}/`));
 }
 

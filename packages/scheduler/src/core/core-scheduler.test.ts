@@ -16,6 +16,12 @@ import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';
 import { CoreScheduler, coreEvaluation } from './core-scheduler.js';
 
+function grouped<T>(rows: readonly T[], field: keyof T): (value: string) => readonly T[] {
+  const groups = new Map<unknown, T[]>();
+  for (const row of rows) if (groups.get(row[field])?.push(row) === undefined) groups.set(row[field], [row]);
+  return (value) => groups.get(value) ?? [];
+}
+
 const HOUR = 3_600_000;
 
 interface Tables {
@@ -39,6 +45,9 @@ async function collect(jobId: string, make: (ago: (ms: number) => number) => Tab
     deleted.push(...ids.flat());
     writes.push(ids.flat().length);
   };
+  const [jobsById, allocationsById] = [grouped(jobs, 'id'), grouped(allocations, 'id')];
+  const evaluationsOfJob = grouped(evaluations, 'jobId');
+  const [allocationsOfJob, deploymentsOfJob] = [grouped(allocations, 'jobId'), grouped(deployments, 'jobId')];
   const scheduler = new CoreScheduler(
     {},
     {
@@ -52,6 +61,16 @@ async function collect(jobId: string, make: (ago: (ms: number) => number) => Tab
           nodes: () => nodes,
           deployments: () => deployments,
           hasTag: ({ id }) => tagged.includes(id),
+          hasClaims: () => false,
+          lookup: () => ({
+            job: ({ id }) => jobsById(id)[0],
+            allocation: (id) => allocationsById(id)[0],
+            evaluationsOfJob: ({ id }) => evaluationsOfJob(id),
+            allocationsOfJob: ({ id }) => allocationsOfJob(id),
+            allocationsOfEvaluation: grouped(allocations, 'evalId'),
+            allocationsOfNode: grouped(allocations, 'nodeId'),
+            deploymentsOfJob: ({ id }) => deploymentsOfJob(id),
+          }),
         }),
         deleteEvaluations: remember,
         deleteJobs: (keys) => remember(keys.map(({ id }) => id)),

@@ -10,7 +10,7 @@ import {
   type Collectable,
   type Cutoffs,
 } from './collectable.js';
-import { lookupOf, type CoreLookup, type CoreState } from './core-state.js';
+import type { CoreLookup, CoreState } from './core-state.js';
 
 /** Region state as the core scheduler needs it. The leader performs the deletions. */
 export interface CoreStore {
@@ -21,8 +21,8 @@ export interface CoreStore {
   deleteJobs(jobs: readonly JobKey[]): Promise<void>;
   /** Deletes nodes, except those that have returned. */
   deleteNodes(ids: readonly string[]): Promise<void>;
-  /** Deletes deployments, except those that are active. Default: keeps them. */
-  deleteDeployments?(ids: readonly string[]): Promise<void>;
+  /** Deletes deployments, except those that are active. */
+  deleteDeployments(ids: readonly string[]): Promise<void>;
 }
 
 /** How long objects are kept after they end, in milliseconds. */
@@ -67,7 +67,7 @@ export function coreEvaluation(
 
 /** Claims lead a job back to its data when it runs again, which a launched job never does. */
 const isKept = (job: Job, state: CoreState): boolean =>
-  state.hasTag?.(job) === true || (job.status === 'dead' && job.parentId === '' && state.hasClaims?.(job) === true);
+  state.hasTag(job) || (job.status === 'dead' && job.parentId === '' && state.hasClaims(job));
 
 /** Garbage collector: deletes evaluations, allocations, jobs, deployments and nodes that are no longer needed. */
 export class CoreScheduler implements SchedulerContribution {
@@ -160,11 +160,11 @@ export class CoreScheduler implements SchedulerContribution {
   #collectDeployments(cutoffs: Cutoffs): Promise<void> {
     const { store, logger } = this.#deps;
     return this.#sweep(
-      (state) => state.deployments?.() ?? [],
+      (state) => state.deployments(),
       (deployment, lookup) => (isCollectableDeployment(deployment, lookup, cutoffs) ? deployment.id : undefined),
       async (ids) => {
         logger.debug('collecting terminal deployments', { deployments: ids.length });
-        await store.deleteDeployments?.(ids);
+        await store.deleteDeployments(ids);
       },
     );
   }
@@ -177,7 +177,7 @@ export class CoreScheduler implements SchedulerContribution {
   ): Promise<void> {
     const state = this.#deps.store.state();
     const turns = new TimeSlicer(this.#deps.clock);
-    const lookup = await lookupOf(state, turns);
+    const lookup = state.lookup();
     const batch: Found[] = [];
     for (const row of rowsOf(state)) {
       if (turns.isOver) await turns.next();

@@ -69,14 +69,14 @@ function displacedOf(job: Job, lookup: CoreLookup): readonly Allocation[] {
 }
 
 /** Whether a deployment is the verdict on its job's current version, or names the last version that was deployed. */
-export function isDecisive({ id, namespace, jobId, jobVersion }: Deployment, lookup: CoreLookup): boolean {
+export function isDecisive({ id, namespace, jobId }: Deployment, lookup: CoreLookup): boolean {
   const job = lookup.job({ namespace, id: jobId });
   if (job?.stop !== false) return false;
-  return lookup.deploymentsOfJob === undefined ? jobVersion === job.version : decisiveIds(job, lookup).has(id);
+  return decisiveIds(job, lookup).has(id);
 }
 
 function decisiveOf(job: Job, lookup: CoreLookup): readonly Deployment[] {
-  const all = [...(lookup.deploymentsOfJob?.(job) ?? [])]
+  const all = [...lookup.deploymentsOfJob(job)]
     .filter(({ jobCreateIndex }) => jobCreateIndex === job.createIndex)
     .toSorted((a, b) => b.createIndex - a.createIndex);
   const verdict = all.find(({ jobVersion }) => jobVersion === job.version);

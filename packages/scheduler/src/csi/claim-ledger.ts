@@ -59,7 +59,7 @@ export class ClaimLedger {
   /** What keeps a new allocation with these claims from a node. */
   obstacle(node: Node, claims: readonly CsiClaim[]): CsiObstacle | undefined {
     for (const claim of claims) {
-      const volume = this.#state.csi?.volume(this.#namespace, claim.volumeId);
+      const volume = this.#state.csi.volume(this.#namespace, claim.volumeId);
       if (volume === undefined) return { kind: 'no volume', claim };
       const kind = volume.isDeleting ? 'deleting' : this.#pluginObstacle(node, volume, claims);
       const obstacle = kind === undefined ? this.#conflict(node, claim) : { kind, claim, volume };
@@ -89,7 +89,7 @@ export class ClaimLedger {
   #countVolumes(pluginId: string, users: readonly Pick<CsiUser, 'namespace' | 'csiClaims'>[]): number {
     const keys = users.flatMap(({ namespace, csiClaims = [] }) =>
       csiClaims
-        .filter(({ volumeId }) => this.#state.csi?.volume(namespace, volumeId)?.pluginId === pluginId)
+        .filter(({ volumeId }) => this.#state.csi.volume(namespace, volumeId)?.pluginId === pluginId)
         .map(({ volumeId }) => `${namespace}/${volumeId}`),
     );
     return new Set(keys).size;
@@ -116,7 +116,7 @@ export class ClaimLedger {
     let users = this.#byVolume.get(volumeId);
     if (users !== undefined) return users;
     this.#byVolume.set(volumeId, (users = new Map()));
-    for (const user of this.#state.csi?.users(this.#namespace, volumeId) ?? []) {
+    for (const user of this.#state.csi.users(this.#namespace, volumeId)) {
       for (const claim of user.csiClaims ?? []) if (claim.volumeId === volumeId) addUser(users, claim, user);
     }
     return users;

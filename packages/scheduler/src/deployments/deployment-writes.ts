@@ -35,7 +35,7 @@ export function deploymentWrites(
   ]);
   const known =
     state.deploymentById === undefined
-      ? (state.deploymentsOfJob?.(namespace, id) ?? [])
+      ? state.deploymentsOfJob(namespace, id)
       : [...ids].flatMap((each) => state.deploymentById?.(each) ?? []);
   const rows = new Map(known.map((row) => [row.id, row]));
   if (deployment !== undefined) {

@@ -99,7 +99,7 @@ function unfinished(sim: SimulatedRegion): readonly string[] {
   const running = activeOnes(sim).map((each) => `the deployment of ${each.jobId} ${each.jobVersion} has not ended`);
   const state = sim.region.state();
   const missing = sim.jobs().flatMap((job) => {
-    const [newest] = state.deploymentsOfJob?.(job.namespace, job.id) ?? [];
+    const [newest] = state.deploymentsOfJob(job.namespace, job.id);
     const live = state.allocationsOfJob(job.namespace, job.id).filter((each) => !isTerminalAllocation(each));
     const count = job.taskGroups[0]?.count ?? 1;
     if (newest?.status !== 'successful' || newest.jobVersion !== job.version) return [];

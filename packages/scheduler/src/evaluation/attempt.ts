@@ -72,7 +72,7 @@ export class Attempt {
     this.options = options;
     this.job = state.job(namespace, jobId);
     this.context = new PlacementContext(state, this.job ?? { namespace, id: jobId, priority, allAtOnce: false });
-    this.deployments = jobDeployments(this.job, state.deploymentsOfJob?.(namespace, jobId) ?? []);
+    this.deployments = jobDeployments(this.job, state.deploymentsOfJob(namespace, jobId));
   }
 
   /** All allocations of the job, including terminal ones. */

@@ -36,9 +36,9 @@ function claimRule(
   context: PlacementContext,
 ): (nodeId: string) => boolean {
   const { volumes } = context.state;
-  const claimed = volumes?.claimedNodes(job, group.name, source) ?? [];
+  const claimed = volumes.claimedNodes(job, group.name, source);
   const owners = new Map<string, string>();
-  for (const { nodeId, allocationId, allocationName } of volumes?.claims?.(job, group.name, source) ?? []) {
+  for (const { nodeId, allocationId, allocationName } of volumes.claims(job, group.name, source)) {
     const owner = allocationName ?? context.nameOf(allocationId);
     if (owner !== undefined) owners.set(owner, nodeId);
   }
@@ -88,7 +88,7 @@ export function usableVolume(
   { volumes }: SchedulingState,
 ): HostVolume | undefined {
   const volume = Object.hasOwn(hostVolumes, name) ? hostVolumes[name] : undefined;
-  return volume?.created === undefined || volumes?.isReady(volume.created.id) !== false ? volume : undefined;
+  return volume?.created === undefined || volumes.isReady(volume.created.id) ? volume : undefined;
 }
 
 /** Dynamic host volumes belong to a namespace and have an access mode. */

@@ -149,7 +149,7 @@ describe('a destructive update', () => {
     const [first] = ofVersion(harness, 1);
     harness.job(version('b', 2));
     await harness.process();
-    const [newest, cancelled] = harness.region.state().deploymentsOfJob?.('default', 'web') ?? [];
+    const [newest, cancelled] = harness.region.state().deploymentsOfJob('default', 'web');
     expect(cancelled).toMatchObject({
       status: 'cancelled',
       statusDescription: 'Cancelled due to newer version of job',

@@ -22,10 +22,10 @@ export function ingressHold(
   job: JobKey,
   allocations: readonly Allocation[],
 ): IngressHold | undefined {
-  const group = state.holdsPlace?.(job.namespace, job.id) === false ? state.ingressOn?.(nodeId) : undefined;
+  const group = !state.holdsPlace(job.namespace, job.id) ? state.ingressOn(nodeId) : undefined;
   if (group === undefined) return undefined;
   const totals = totalsOf(resourcesOf(group, { ports: NO_PORTS, cores: NO_CORES }, state.configuration));
-  const isFor = ({ namespace, jobId }: Allocation): boolean => state.holdsPlace?.(namespace, jobId) === true;
+  const isFor = ({ namespace, jobId }: Allocation): boolean => state.holdsPlace(namespace, jobId);
   const assigned = portsOf(allocations.filter(isFor));
   return { ports: [...staticPortsOf(group), ...assigned], usage: { ...totals, allocations: 1 }, isFor };
 }
@@ -37,7 +37,7 @@ export function withheldPorts(
   group: TaskGroup,
   { allocations, hold }: { readonly allocations: readonly Allocation[]; readonly hold?: IngressHold | undefined },
 ): readonly number[] | undefined {
-  if (state.holdsPlace?.(job.namespace, job.id) !== true) return hold?.ports;
+  if (!state.holdsPlace(job.namespace, job.id)) return hold?.ports;
   const asked = staticPortsOf(group);
   return portsOf(allocations).filter((port) => !asked.includes(port));
 }

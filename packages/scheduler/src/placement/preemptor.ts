@@ -96,7 +96,7 @@ export class Preemptor {
   #preemptible(allocation: Allocation): Preemptible | undefined {
     const { namespace, jobId, taskGroup } = allocation;
     if (namespace === this.#job.namespace && jobId === this.#job.id) return undefined;
-    if (this.#deps.context.state.holdsPlace?.(namespace, jobId) === true) return undefined;
+    if (this.#deps.context.state.holdsPlace(namespace, jobId)) return undefined;
     const job = this.#jobOf(allocation);
     if (job === undefined || job.priority > this.#job.priority - PRIORITY_GAP) return undefined;
     const lost = this.#deps.context.preemptions.countOf(allocation);

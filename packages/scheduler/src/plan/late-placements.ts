@@ -17,7 +17,7 @@ function promotedCanaries(
   const canaries = Object.values(nodeAllocation)
     .flat()
     .filter(({ createIndex, deploymentStatus }) => createIndex === 0 && deploymentStatus?.canary === true);
-  const deployments = canaries.length === 0 ? [] : (state.deploymentsOfJob?.(namespace, id) ?? []);
+  const deployments = canaries.length === 0 ? [] : state.deploymentsOfJob(namespace, id);
   const isLate = ({ deploymentId, taskGroup }: Allocation): boolean =>
     deployments.some((each) => each.id === deploymentId && each.taskGroups[taskGroup]?.promoted === true);
   return canaries.filter(isLate).map(({ nodeId, name }) => [nodeId, `canary "${name}" is no longer needed`]);

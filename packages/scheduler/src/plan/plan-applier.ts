@@ -22,7 +22,7 @@ export interface PlanStore {
    */
   write(plan: Plan, result: PlanResult, turns: TimeSlicer): Promise<number>;
   /** Whether `write` checks this plan against earlier ones of its commit, so that it need not wait for them. @internal */
-  canShareCommit?(plan: Plan): boolean;
+  canShareCommit(plan: Plan): boolean;
 }
 
 export interface PlanApplierDeps {
@@ -74,7 +74,7 @@ export class PlanApplier {
   /** The job of a plan that can share a commit. A malformed plan is applied alone, which fails only its caller. */
   #sharingJob(plan: Plan): string | undefined {
     try {
-      return this.#deps.store.canShareCommit?.(plan) === true ? `${plan.job.namespace}/${plan.job.id}` : undefined;
+      return this.#deps.store.canShareCommit(plan) ? `${plan.job.namespace}/${plan.job.id}` : undefined;
     } catch {
       return undefined;
     }

@@ -42,7 +42,7 @@ export function volumeConflicts(
 const unavailable = ({ name }: Allocation): string => `a volume of allocation "${name}" is not available`;
 
 const lacksCsiVolume = ({ csi }: SchedulingState, { namespace, csiClaims }: Allocation): boolean =>
-  csiClaims?.some(({ volumeId }) => csi?.volume(namespace, volumeId)?.isDeleting !== false) === true;
+  csiClaims?.some(({ volumeId }) => csi.volume(namespace, volumeId)?.isDeleting !== false) === true;
 
 /** Looks up the groups of allocations. Most allocations of a plan belong to the same version of their job. */
 export function groupFinder(state: SchedulingState): (allocation: Allocation) => TaskGroup | undefined {

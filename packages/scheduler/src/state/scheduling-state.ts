@@ -17,12 +17,12 @@ export interface SchedulingState {
   /** The version with this `jobModifyIndex`, kept as long as an allocation needs it. */
   jobVersion(namespace: string, id: string, jobModifyIndex: number): Job | undefined;
   evaluation(id: string): Evaluation | undefined;
-  /** Includes terminal allocations. */
-  /** Saves reading all allocations of a job to find a few. */
+  /** Saves reading all allocations of a job to find a few. The state of a scheduler thread has no such index. */
   allocation?(id: string): Allocation | undefined;
+  /** Includes terminal allocations. */
   allocationsOfJob(namespace: string, id: string): readonly Allocation[];
-  /** The job's deployments, newest first, also those of an earlier job with this name. Default: none. */
-  deploymentsOfJob?(namespace: string, id: string): readonly Deployment[];
+  /** The job's deployments, newest first, also those of an earlier job with this name. */
+  deploymentsOfJob(namespace: string, id: string): readonly Deployment[];
   /** Spares a plan's write the search among all deployments of its job. @internal */
   deploymentById?(id: string): Deployment | undefined;
   /** Schedulers cache what they derive from a frozen array, also across states. */
@@ -33,17 +33,15 @@ export interface SchedulingState {
   /** Index of the newest change to nodes, allocations or volumes. */
   readonly placementIndex: number;
   readonly configuration: SchedulerConfiguration;
-  /** The state of dynamic host volumes; by default, all volumes of the nodes are usable. */
-  readonly volumes?: VolumeState;
-  /** By default, there are no CSI volumes. */
-  readonly csi?: CsiState;
+  readonly volumes: VolumeState;
+  readonly csi: CsiState;
   /**
    * Whether a job holds its place, as the ingress does: it is never preempted, and shares no port. Nothing that its
-   * submitter writes may decide this. By default, no job does. @internal
+   * submitter writes may decide this. @internal
    */
-  holdsPlace?(namespace: string, id: string): boolean;
-  /** The group of that job, if it is enabled and this node has its volume. Ignored without `holdsPlace`. @internal */
-  ingressOn?(nodeId: string): TaskGroup | undefined;
+  holdsPlace(namespace: string, id: string): boolean;
+  /** The group of that job, if it is enabled and this node has its volume. @internal */
+  ingressOn(nodeId: string): TaskGroup | undefined;
 }
 
 /** The part of a region's state that concerns CSI volumes. */
@@ -73,8 +71,8 @@ export interface VolumeState {
   isReady(volumeId: string): boolean;
   /** Ids of the nodes on which a group has claimed a `sticky` volume. */
   claimedNodes(job: JobKey, group: string, volumeName: string): readonly string[];
-  /** The same claims with their last users, the oldest first. Default: any allocation may use any claim of its group. */
-  claims?(
+  /** The same claims with their last users, the oldest first. */
+  claims(
     job: JobKey,
     group: string,
     volumeName: string,

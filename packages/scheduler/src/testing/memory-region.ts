@@ -18,7 +18,7 @@ import type { SchedulingStore } from '../leader/scheduling-store.js';
 import { preemptionWrites } from '../plan/preemption-writes.js';
 import { planWrites } from '../plan/plan-writes.js';
 import { awaitIndex, type AwaitIndexOptions } from '../state/await-index.js';
-import type { SchedulingState } from '../state/scheduling-state.js';
+import type { CsiState, SchedulingState, VolumeState } from '../state/scheduling-state.js';
 
 /** Called right after each change. */
 export interface RegionListener {
@@ -44,6 +44,8 @@ class MemoryState implements SchedulingState {
   readonly index: number;
   readonly placementIndex: number;
   readonly configuration: SchedulerConfiguration;
+  readonly volumes: VolumeState = { isReady: () => true, claimedNodes: () => [], claims: () => [] };
+  readonly csi: CsiState = { volume: () => undefined, users: () => [] };
   readonly #tables: Tables;
   readonly #byJob = new Map<string, Allocation[]>();
   readonly #byNode = new Map<string, Allocation[]>();
@@ -85,6 +87,14 @@ class MemoryState implements SchedulingState {
     return this.#byNode.get(nodeId) ?? [];
   }
 
+  holdsPlace(): boolean {
+    return false;
+  }
+
+  ingressOn(): undefined {
+    return undefined;
+  }
+
   nodes(): Iterable<Node> {
     return this.#tables.nodes.values();
   }
@@ -116,6 +126,10 @@ export class MemoryRegion implements SchedulingStore {
 
   get index(): number {
     return this.#index;
+  }
+
+  canShareCommit(): boolean {
+    return false;
   }
 
   /** The newest state. */

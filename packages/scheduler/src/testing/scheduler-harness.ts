@@ -83,7 +83,7 @@ export class SchedulerHarness {
 
   /** The newest deployment of the job `web`. */
   deployment(): Deployment | undefined {
-    return this.region.state().deploymentsOfJob?.('default', 'web')[0];
+    return this.region.state().deploymentsOfJob('default', 'web')[0];
   }
 
   /** Changes the newest deployment of the job `web`, as its watcher or a request would. */

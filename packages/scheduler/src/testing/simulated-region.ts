@@ -298,6 +298,7 @@ export class SimulatedRegion {
     const store: SchedulingStore = {
       state: () => region.state(),
       stateAt: (index, options) => region.stateAt(index, options),
+      canShareCommit: () => false,
       openEvaluations: () => region.openEvaluations(),
       jobEvalIndex: (namespace, jobId) => region.jobEvalIndex(namespace, jobId),
       write: (plan, result) =>

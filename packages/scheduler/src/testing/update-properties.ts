@@ -57,7 +57,7 @@ function mayBeUpdated(
   job: Job,
   { name, maxParallel, allocations }: { name: string; maxParallel: number; allocations: readonly Allocation[] },
 ): number {
-  const { current } = jobDeployments(job, state.deploymentsOfJob?.(job.namespace, job.id) ?? []);
+  const { current } = jobDeployments(job, state.deploymentsOfJob(job.namespace, job.id));
   if (current === undefined) return maxParallel;
   if (current.status !== 'running' || isCanarying(current.taskGroups[name])) return 0;
   const undecided = allocations.filter(
@@ -72,7 +72,7 @@ function tooManyAllocations(state: SchedulingState, job: Job, { name, count, upd
   const live = state
     .allocationsOfJob(job.namespace, job.id)
     .filter((each) => each.taskGroup === name && !isTerminalAllocation(each) && each.clientStatus !== 'unknown');
-  const { current } = jobDeployments(job, state.deploymentsOfJob?.(job.namespace, job.id) ?? []);
+  const { current } = jobDeployments(job, state.deploymentsOfJob(job.namespace, job.id));
   const earlier = (isCanarying(current?.taskGroups[name]) ? live : []).map(({ jobModifyIndex }) => {
     const version = state.jobVersion(job.namespace, job.id, jobModifyIndex);
     return version?.taskGroups.find((group) => group.name === name)?.count ?? 0;

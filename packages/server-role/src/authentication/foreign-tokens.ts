@@ -75,7 +75,7 @@ function linksTo(name: string, reader: StateReader): AclToken['roles'] {
   const role = roleByName(reader, name);
   if (role !== undefined) return [{ id: role.id, name }];
   // An unreadable role has no name. It may be this one and have deny rules, so its placeholder denies everything.
-  return [...(reader.unreadable?.(ACL_ROLES).keys() ?? [])].map((id) => ({ id, name }));
+  return [...reader.unreadable(ACL_ROLES).keys()].map((id) => ({ id, name }));
 }
 
 /** Decided by form: a secret that is unknown here may be valid in another region, or on a server that is ahead. */

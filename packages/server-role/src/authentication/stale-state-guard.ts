@@ -36,7 +36,7 @@ export class StaleStateGuard extends FreshTokenResolver {
   override resolve(secret: Secret | undefined): ResolvedCaller | Promise<ResolvedCaller> {
     const { state } = this.#deps;
     // Health probes have no token, and must not wait.
-    const isStale = secret !== undefined && state.isLoaded !== false && state.ageMs > STALE_MS;
+    const isStale = secret !== undefined && state.isLoaded && state.ageMs > STALE_MS;
     if (!isStale || this.#isOutage) return super.resolve(secret);
     return this.#catchUp().then((isCurrent) => {
       if (isCurrent || this.#isOutage) return super.resolve(secret);

@@ -33,7 +33,7 @@ export class AdmittedAddresses implements Startable {
     this.#deps = deps;
     const round = async (signal: AbortSignal): Promise<void> => {
       await abortable(deps.state.catchUp(), signal);
-      if (deps.state.isLoaded === false) throw new Error('the state has not been loaded');
+      if (!deps.state.isLoaded) throw new Error('the state has not been loaded');
       this.#presumed = [];
       await this.#update();
     };

@@ -53,7 +53,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
           }),
           ...(config.advertise.outer ? { [OUTER_ADDRESS_TAG]: config.advertise.outer } : {}),
           ...(advertisesOuter ? { [INNER_ADDRESS_TAG]: config.addresses.serf } : {}),
-          ...(config.closePorts === true ? { [CLOSED_PORTS_TAG]: '1' } : {}),
+          ...(config.closePorts ? { [CLOSED_PORTS_TAG]: '1' } : {}),
         }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,

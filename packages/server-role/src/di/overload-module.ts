@@ -1,16 +1,15 @@
 import { HEALTHY } from '@steppe/agent-core';
 import { HealthCheck, Reloadable } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import { DEFAULT_REQUEST_LIMITS } from '@steppe/config/internal';
 import { WorkGate } from '@steppe/http/internal';
 import { Clock, Metrics, namedLogger, provide } from '@steppe/runtime/di';
 import { reservedName } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
 
 const limitsOf = ({ limits }: AgentConfig): WorkGate['limits'] => ({
-  concurrent: limits.httpMaxActiveRequests ?? DEFAULT_REQUEST_LIMITS.active,
-  queued: limits.httpMaxQueuedRequests ?? DEFAULT_REQUEST_LIMITS.queued,
-  maxWaitMs: limits.httpMaxQueueTimeMs ?? DEFAULT_REQUEST_LIMITS.queueSeconds * 1_000,
+  concurrent: limits.httpMaxActiveRequests,
+  queued: limits.httpMaxQueuedRequests,
+  maxWaitMs: limits.httpMaxQueueTimeMs,
 });
 
 /** Admits requests by the capacity of the server, and warns while it refuses some. */

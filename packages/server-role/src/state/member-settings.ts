@@ -93,7 +93,7 @@ const isLeaving = (membership: Membership, identity: AgentIdentity): boolean =>
 function otherServers(membership: Membership, { region, serverId }: AgentIdentity): readonly KnownServer[] {
   const servers = new Map<string, KnownServer>();
   // Pruned members come first, so that a listed member of the same server overrides them.
-  for (const member of [...(membership.pruned?.() ?? []), ...membership.members()]) {
+  for (const member of [...membership.pruned(), ...membership.members()]) {
     const server = parseServerMember(member);
     if (server?.region !== region || server.id === serverId || !isSteppeServer(server)) continue;
     const status = member.status === 'alive' || member.status === 'failed' ? member.status : 'left';

@@ -23,7 +23,7 @@ export class StoredMembershipRules {
   }
 
   get holdings(): { readonly nodes: number; readonly jobs: number } | undefined {
-    if (this.#state === undefined || this.#state.isLoaded === false) return undefined;
+    if (this.#state === undefined || !this.#state.isLoaded) return undefined;
     const snapshot = this.#state.snapshot();
     return { nodes: snapshot.count(NODES), jobs: snapshot.count(JOBS) };
   }

@@ -41,7 +41,7 @@ export class ServerStartup implements Startable, RequestAdmission {
   }
 
   get isStarting(): boolean {
-    return this.#deps.state.isLoaded === false || this.heldBack !== undefined;
+    return !this.#deps.state.isLoaded || this.heldBack !== undefined;
   }
 
   /** Set on a copy of another server, whose state is as wrong as none. */
@@ -99,7 +99,7 @@ export class ServerStartup implements Startable, RequestAdmission {
       const timer = this.#deps.clock.setTimer(timeoutMs, finish);
       this.#waiting.add(finish);
     });
-    if (this.#deps.state.isLoaded === false || this.heldBack !== undefined) throw this.#error();
+    if (!this.#deps.state.isLoaded || this.heldBack !== undefined) throw this.#error();
   }
 
   /** Clients of all releases retry on this code and on the first three words, and know that nothing was written. */

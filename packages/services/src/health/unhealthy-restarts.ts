@@ -108,7 +108,7 @@ class WatchedInstance implements AttachedHook {
       return health === 'critical' || (health !== undefined && isGranted);
     };
     this.#isWaiting = true;
-    if (await task?.restartInTurn?.(cause, isDue)) this.#count(this.#restarts + 1);
+    if (await task?.restartInTurn(cause, isDue)) this.#count(this.#restarts + 1);
     run.sinceMs = this.#deps.clock.monotonic();
     this.#isWaiting = false;
   }

@@ -143,8 +143,8 @@ function configuredSettings(layout: Layout, host: SetupHost): Partial<Settings> 
     datacenter,
     address: parseEndpoint(config.advertise.http)?.host ?? '',
     bind: config.addresses.http.split(/\s/)[0] ?? '',
-    outerAddress: config.advertise.outer ?? '',
-    closesPorts: config.closePorts ?? false,
+    outerAddress: config.advertise.outer,
+    closesPorts: config.closePorts,
     httpPort: ports.http,
     ...(layout.role === 'client'
       ? {

@@ -21,9 +21,9 @@ export interface StateReader {
   ordered<Row extends RowIndexes>(table: Table<Row>, index: string, range?: RangeOptions): Iterable<Row>;
   count(table: Table): number;
   /** Stored rows that cannot be decoded, by key. The other methods omit them, or return their placeholders. */
-  unreadable?(table: Table): ReadonlyMap<string, UnreadableRow>;
+  unreadable(table: Table): ReadonlyMap<string, UnreadableRow>;
   /** Index of the last write that replaced or deleted an unreadable row; 0 if there was none. */
-  repairIndex?(): number;
+  repairIndex(): number;
 }
 
 /** The tables at one index. Immutable, and free to take. */

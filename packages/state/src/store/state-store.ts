@@ -35,9 +35,9 @@ export interface StateStore {
   readonly index: number;
   readonly engine: string;
   /** Limits of one transaction. */
-  readonly limits?: EngineLimits;
+  readonly limits: EngineLimits;
   /** `false` until the engine has delivered the state for the first time. Until then, all tables are empty. */
-  readonly isLoaded?: boolean;
+  readonly isLoaded: boolean;
   /** Upper bound on the staleness of the local state, in milliseconds; 0 on the leader. */
   readonly ageMs: number;
   /** All tables in their current state, without copying. */
@@ -66,7 +66,7 @@ export interface StateStore {
    * Index of the newest commit that added, updated or removed a row of the target; never 0. Only recent removals are
    * remembered, and none from before the state was loaded, so it may be higher, up to the index of the table.
    */
-  changeIndex?(target: WatchTarget): number;
+  changeIndex(target: WatchTarget): number;
   /** Resolves once everything committed anywhere before the call is visible here. @throws STATE_ENGINE_UNAVAILABLE */
   catchUp(): Promise<void>;
   /**

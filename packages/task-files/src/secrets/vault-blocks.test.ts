@@ -34,9 +34,10 @@ test.each([
         folders: () => ({ root, local: root, secrets: root, shared: root, logs: root }),
         state: () => ({ ...TASK_STATE_WIRE.empty, state }),
         note: () => void seen.push('note'),
-        restart: async () => {
+        rollingRestart: async () => {
           if (state !== 'running') throw new Error('the task is not running');
           seen.push('restart');
+          return 'restarted';
         },
       },
     });

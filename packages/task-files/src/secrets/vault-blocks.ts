@@ -8,7 +8,7 @@ import { finalText, missingCause } from './store-failure.js';
 export interface VaultBlocksDeps extends Pick<StoreTask, 'allocationId' | 'inTurn'> {
   /** `undefined` if the node has no Vault. */
   readonly store: SecretStore | undefined;
-  readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note' | 'state' | 'restart' | 'rollingRestart'>;
+  readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note' | 'state' | 'rollingRestart'>;
   /** The client option `secret.restart_on_expiry`. */
   readonly restartsOnExpiry?: boolean;
   readonly clock: Clock;
@@ -92,7 +92,7 @@ export class VaultBlocks {
     const cause = TASK_EVENTS.restartSignaled(`Secret "${name}" is expiring and cannot be renewed`);
     while (!signal.aborted && task.state().state !== 'dead') {
       try {
-        await (task.rollingRestart?.(cause) ?? task.restart(cause));
+        await task.rollingRestart(cause);
         return;
       } catch {
         await sleep(clock, RESTART_RETRY_MS, { signal }).catch(() => undefined);

@@ -17,7 +17,7 @@ export interface ConsulSource extends ApiSource {
   /** Wraps the API, to change its replies. */
   readonly through?: (api: Pick<TaskApi, 'get'>) => Pick<TaskApi, 'get'>;
   /** Resources that the token must be able to read, if Consul filters the result instead of refusing it. */
-  readonly needs?: Parameters<NonNullable<ConsulApi['findDenied']>>[0];
+  readonly needs?: Parameters<ConsulApi['findDenied']>[0];
   /** A URL that many keys share, and whose index changes whenever one of them does. */
   readonly prefixUrl?: string;
 }

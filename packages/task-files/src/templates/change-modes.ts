@@ -19,9 +19,7 @@ export async function applyChanges(
   if (restarting.length > 0) {
     const cause = TASK_EVENTS.restartSignaled('Template with change_mode restart re-rendered');
     const keepsServices = restarting.every((file) => causes.isOnlyServices(file));
-    const outcome = await (task.rollingRestart?.(cause, { keepsServices }) ?? task.restart(cause)).catch(
-      () => undefined,
-    );
+    const outcome = await task.rollingRestart(cause, { keepsServices }).catch(() => undefined);
     // The task starts with all new files, so only one that waits for its turn needs to be notified of the others.
     if (outcome !== 'queued' || task.running() === undefined) return;
   }

@@ -24,7 +24,7 @@ function stopTasks(): void {
 /** Watches keys in a directory that is named after the job. @returns those that have appeared */
 function watch(id: string, count: number): ReadonlySet<string> {
   const watcher = new ConsulWatcher({
-    api: { get: (url, options) => consul.get(url, options), token: undefined },
+    api: { get: (url, options) => consul.get(url, options), token: undefined, findDenied: async () => undefined },
     settings: templateSettings({}),
     share: shares.createAllocationShare(id, { namespace: 'default', id, parentId: '' }),
     task: { name: 'main', note: (event) => void events.push(event) },

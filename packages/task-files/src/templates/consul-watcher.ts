@@ -101,7 +101,7 @@ export class ConsulWatcher {
     const { api } = this.#deps;
     if (reply.isFiltered === true) return 'Consul says that it has left out entries';
     if (needs === undefined) return undefined;
-    const denied = await this.#share.query(async () => api.findDenied?.(needs, { token: this.#token, signal }), signal);
+    const denied = await this.#share.query(async () => api.findDenied(needs, { token: this.#token, signal }), signal);
     if (denied === undefined) return undefined;
     const rules = denied.map(({ kind, name }) => `${kind}:read on ${name === '' ? `all ${kind}s` : `"${name}"`}`);
     if (rules.length > 0) return `the template lacks ${rules.join(' and ')}`;

@@ -7,7 +7,8 @@ import type { ConsulShare } from './shares/consul-shares.js';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
-  readonly api: Pick<TaskApi, 'get' | 'onDidRestore'>;
+  /** Consul tells of no restores. */
+  readonly api: Pick<TaskApi, 'get'> & Partial<Pick<TaskApi, 'onDidRestore'>>;
   readonly share: Pick<AllocationShare, 'query'> & Pick<ConsulShare, 'blockingQuery'>;
   /** The latest token of the task; `undefined` without one. */
   readonly token: () => string | undefined;

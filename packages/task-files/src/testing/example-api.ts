@@ -6,7 +6,8 @@ interface Entry {
 }
 
 /** An in-memory API with blocking queries. */
-export class ExampleApi implements Pick<TaskApi, 'get'> {
+export class ExampleApi implements Pick<TaskApi, 'get' | 'onDidRestore'> {
+  readonly onDidRestore = () => (): void => undefined;
   readonly requests: string[] = [];
   readonly tokens = new Set<string | undefined>();
   /** Why every request fails; `undefined` while the servers answer. */

@@ -169,7 +169,8 @@ export class TemplatedTask {
       store: this.#store,
       interfaces: () => [],
       api,
-      consul: this.#consul && Object.assign(this.#consul, { token: 'token of the agent' }),
+      consul:
+        this.#consul && Object.assign(this.#consul, { token: 'token of the agent', findDenied: async () => undefined }),
       clock,
       random: new SeededRandom(7),
     });
@@ -197,6 +198,9 @@ export class TemplatedTask {
       environment: () => ({}),
       interpolate: (text) => text,
       token: () => this.token,
+      tokenOf: () => undefined,
+      requestToken: async () => undefined,
+      restartInTurn: async () => false,
       running: () => ({
         handle: {},
         exit: new Promise(() => undefined),

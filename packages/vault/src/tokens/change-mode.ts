@@ -5,13 +5,13 @@ const NEW_TOKEN = 'Vault: new Vault token acquired';
 
 /** Tells a running task that it has a new token, as its `change_mode` says. Never rejects. */
 export async function applyChangeMode(
-  task: Pick<TaskHookContext, 'task' | 'running' | 'restart' | 'rollingRestart' | 'note'>,
+  task: Pick<TaskHookContext, 'task' | 'running' | 'rollingRestart' | 'note'>,
 ): Promise<void> {
   const { changeMode, changeSignal } = task.task().vault ?? {};
   try {
     if (changeMode === 'restart') {
       const cause = TASK_EVENTS.restartSignaled(NEW_TOKEN);
-      await (task.rollingRestart?.(cause) ?? task.restart(cause));
+      await task.rollingRestart(cause);
     }
     if (changeMode === 'signal') {
       const signal = changeSignal || 'SIGHUP';

@@ -69,7 +69,10 @@ class Scene {
       task: () => ({ vault: this.#block }) as Task,
       state: () => ({ state: this.isRunning ? 'running' : 'pending', events: this.events }) as unknown as TaskState,
       running: () => (this.isRunning ? ({ signal: async () => undefined } as unknown as RunningTask) : undefined),
-      restart: async (event: UntimedEvent) => note(event),
+      rollingRestart: async (event: UntimedEvent) => {
+        note(event);
+        return 'restarted' as const;
+      },
       note,
       tokenOf: () => this.jwt,
       requestToken: () => this.sign(),

@@ -20,7 +20,7 @@ import type { VaultSession } from './vault-sessions.js';
 import { WaitingEvents } from './waiting-events.js';
 
 export interface TaskTokenDeps extends Omit<TokenKeeperDeps, 'onToken' | 'onFailure' | 'onChecked'> {
-  readonly task: Pick<TaskHookContext, 'task' | 'state' | 'running' | 'restart' | 'rollingRestart' | 'note'>;
+  readonly task: Pick<TaskHookContext, 'task' | 'state' | 'running' | 'rollingRestart' | 'note'>;
   readonly files: TokenFiles;
   /** `vault.namespace` of the agent. */
   readonly namespace: string;

@@ -86,10 +86,10 @@ export class TokenRequests {
   /** Agents do not store identities, so a restarted one may have to ask the servers. */
   async #obtainIdentity(): Promise<string> {
     const { task } = this.#deps;
-    const known = this.#needsNewIdentity ? undefined : task.tokenOf?.(IDENTITY);
+    const known = this.#needsNewIdentity ? undefined : task.tokenOf(IDENTITY);
     const jwt =
       known ??
-      (await task.requestToken?.(IDENTITY).catch((error: unknown) => {
+      (await task.requestToken(IDENTITY).catch((error: unknown) => {
         const reason = `the servers did not sign the task's identity: ${errorMessage(error)}`;
         throw isSteppeError(error, 'SIGNING_REFUSED') ? new LoginRefused(reason) : new Error(reason, { cause: error });
       }));

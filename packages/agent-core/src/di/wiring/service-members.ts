@@ -6,30 +6,37 @@ import { pointName, serviceName } from './service-names.js';
 /** The tokens that are symbols, but have a class as their type. */
 const CLASSES: ReadonlySet<string> = new Set([
   'Agent',
+  'DefaultClientRuntime',
+  'DefaultMembership',
   'DefaultMetrics',
+  'DefaultWorkerPool',
   'EvalBroker',
   'HeapSampler',
+  'RegionScheduling',
   'ReverseLink',
   'RpcServer',
+  'StallWatch',
 ]);
 
 /** The required members of interfaces, which the built-in classes cannot tell, because they may have more. */
-const INTERFACES: Readonly<Record<string, string>> = {
+const INTERFACES = {
   AgentAddresses: 'gossipHost http rpcBound rpcPort rpc rpcHost peer',
   AllocLink: 'clientAllocs allocations signIdentities updateAllocs',
   ClientRuntime:
-    'nodeId nodeSecret node servers setServers allocations files usage task checks restart signal metadata hostUsage collect collectAll stats',
+    'nodeId nodeSecret node servers setServers allocations files usage task checks restart signal metadata hostUsage collect collectAll stats region fingerprintProblem pendingRegistration heartbeatProblem stall onDidContact rememberedServers connect dynamicMetadata applyMetadata identityClaims renewIdentity isRefused heldBack exportDisk deliverDisks stopTasks',
   Clock: 'now monotonic setTimer setTicker',
   ClusterView: 'members leader peers stateServers regions nodes node',
+  ConsulApi: 'get token findDenied',
   GroupNetworks: 'create remove',
   HostMeter: 'read allocDisk',
   HttpErrorMapper: 'map',
+  JobReader: 'jobs job',
   Leadership: 'isLeader leader peers term onDidChange',
   LogExporter: 'open',
   Logger: 'name trace debug info warn error isEnabled named with',
   LogHub:
     'level setLevel logger addSink addRecordSink openQueue nextSequence formats loggerLevels setLoggerLevel clearLoggerLevel subscribe subscribers',
-  Membership: 'local members join forceLeave leave keyring localKeys rttMs suspicions stats onDidChange',
+  Membership: 'local members pruned join forceLeave leave keyring localKeys rttMs suspicions stats onDidChange',
   Metrics: 'incrCounter setGauge addSample',
   MetricsReader: 'latest cumulative',
   NodeKeys: 'keyOf',
@@ -38,19 +45,23 @@ const INTERFACES: Readonly<Record<string, string>> = {
   Random: 'next uuid',
   ReverseSessions: 'get list onDidChange',
   RpcClient: 'call stream',
-  SchedulingStore: 'stateAt write writeEvaluations state openEvaluations jobEvalIndex',
+  SchedulingStore: 'stateAt write writeEvaluations canShareCommit state openEvaluations jobEvalIndex',
   ServerLink: 'register updateStatus ping',
   SourcePositions: 'frameOf frameAt',
   StateEngine: 'kind limits isWritable ageMs open append replace catchUp tail close',
-  StateStore: 'index engine ageMs snapshot transact waitBeyond catchUp onDidCommit commitsAfter replace',
+  StateStore:
+    'index engine limits isLoaded ageMs snapshot transact waitBeyond changeIndex catchUp onDidCommit commitsAfter replace',
   TargetResolver: 'resolve resolveAllocation',
-  TaskApi: 'get handle',
+  TaskApi: 'get onDidRestore handle',
   TaskCgroups: 'problem cores share planFor',
   TaskRegistry: 'register list overflow',
   TokenResolver: 'resolve',
   VolumeLink: 'volumes updateVolumes',
   WorkerPool: 'workers configuration reconfigure setLeading',
-};
+} as const;
+
+/** A test compares these with the types. */
+export type ListedMembers = typeof INTERFACES;
 
 /**
  * The members that every implementation needs; none if they are not known. Contributions have contracts instead.
@@ -62,7 +73,8 @@ export function requiredMembers(service: ServiceIdentifier, readInner: () => unk
     return [...new Set([...membersOf(Object(service.prototype) as object), ...membersOfInner()])];
   if (!serviceName(service).startsWith('@steppe/')) return [];
   const name = pointName(service);
-  return CLASSES.has(name) ? membersOfInner() : (INTERFACES[name.replace(/^Default/, '')]?.split(' ') ?? []);
+  const listed: Readonly<Record<string, string>> = INTERFACES;
+  return CLASSES.has(name) ? membersOfInner() : (listed[name.replace(/^Default/, '')]?.split(' ') ?? []);
 }
 
 /** Own and inherited members, without those of every object. */

@@ -21,7 +21,7 @@ export const nodeIdentityRoutes = (client: ClientRuntime | undefined): readonly 
     answeredBy: TARGET_NODE,
     handle: async () => {
       if (client === undefined) throw agentError('IDENTITY_NODE_MISSING');
-      const claims = await client.identityClaims?.();
+      const claims = await client.identityClaims();
       if (claims === undefined) throw agentError('IDENTITY_MISSING');
       return json({ Claims: claims });
     },
@@ -37,7 +37,7 @@ export const nodeIdentityRoutes = (client: ClientRuntime | undefined): readonly 
     parameters,
     answeredBy: { ...TARGET_NODE, nodeInBody: (request) => RENEWAL_BODY.read(request) },
     handle: async () => {
-      if (client?.renewIdentity === undefined) throw agentError('IDENTITY_NODE_MISSING');
+      if (client === undefined) throw agentError('IDENTITY_NODE_MISSING');
       client.renewIdentity();
       return json({});
     },

@@ -31,7 +31,6 @@ export const nodeMetadataRoutes = (requireClient: () => ClientRuntime): readonly
     answeredBy: TARGET_NODE_IN_BODY,
     handle: async (request) => {
       const client = requireClient();
-      if (client.applyMetadata === undefined) throw apiError('ROLE_MISSING');
       await client.applyMetadata(await CHANGES_BODY.read(request));
       return metadataReply(client);
     },
@@ -60,7 +59,7 @@ function decodeChanges(body: Buffer): Readonly<Record<string, string | null>> {
 
 function metadataReply(client: ClientRuntime): Reply {
   const configured = redactEnvironment(client.metadata());
-  const dynamic = client.dynamicMetadata?.() ?? {};
+  const dynamic = client.dynamicMetadata();
   const effective = Object.entries({ ...configured, ...dynamic }).filter(([, value]) => value !== null);
   return json({ Dynamic: dynamic, Meta: Object.fromEntries(effective), Static: configured });
 }

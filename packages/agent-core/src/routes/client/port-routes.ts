@@ -56,7 +56,6 @@ export class PortRoutes implements HttpRouteContribution {
   async #forward(request: ApiRequest<{ readonly id: string; readonly label: string }>): Promise<Reply> {
     const client = this.#client();
     const allocation = await requireAllocation(client, request, PORT_FORWARD);
-    if (client.connect === undefined) throw apiError('ROLE_MISSING');
     if (request.header('upgrade') !== 'websocket') throw apiError('WEB_SOCKET_MISSING');
     const { runPortSession } = await import('./port-session.js');
     const { scope, release } = this.#admit(allocation, request.signal);
