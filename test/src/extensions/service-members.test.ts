@@ -5,7 +5,6 @@ import type { AgentAddresses, HttpErrorMapper, TargetResolver } from '@steppe/ag
 import type {
   AllocLink,
   ClientRuntime,
-  ConsulApi,
   GroupNetworks,
   HostMeter,
   ServerLink,
@@ -29,7 +28,6 @@ interface Services {
   ClientRuntime: ClientRuntime;
   Clock: Clock;
   ClusterView: ClusterView;
-  ConsulApi: NonNullable<ConsulApi>;
   GroupNetworks: GroupNetworks;
   HostMeter: HostMeter;
   HttpErrorMapper: HttpErrorMapper;

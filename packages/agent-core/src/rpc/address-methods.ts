@@ -1,7 +1,6 @@
 import type { AddressChanges } from '@steppe/domain/internal';
 import { name, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import * as v from 'valibot';
 import { nodeRequest } from './node-request.js';
 
@@ -17,6 +16,7 @@ const schema = nodeRequest({
 export type AddressesQuery = Infer<typeof schema>;
 
 /** A blocking query for the addresses of the region's machines. Any server answers it. */
-export const NodeGetAddresses = newerMethod(
-  defineRpcMethod<AddressesQuery, AddressChanges>('Node.GetAddresses', { callers: ['server', 'client'], schema }),
-);
+export const NodeGetAddresses = defineRpcMethod<AddressesQuery, AddressChanges>('Node.GetAddresses', {
+  callers: ['server', 'client'],
+  schema,
+});

@@ -30,7 +30,7 @@ import {
   type Infer,
 } from '@steppe/domain/schema/internal';
 import { defineRpcMethod, defineRpcStream } from '@steppe/rpc';
-import { fleetMethod, newerMethod } from '@steppe/rpc/internal';
+import { fleetMethod } from '@steppe/rpc/internal';
 import { encodeAllocations } from './encode-allocations.js';
 import * as v from 'valibot';
 import { nodeRequest, type NodeProof } from './node-request.js';
@@ -120,13 +120,11 @@ export const AllocGetAllocs = defineRpcMethod<
 });
 const ALLOCATION_REQUEST = nodeRequest({ allocId: name, minIndex: count, onlyDeclaredTokens: option });
 /** One allocation that does not fit into a message, as the JSON of a list. */
-export const AllocRead = newerMethod(
-  defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
-    callers,
-    items: 'bytes',
-    schema: ALLOCATION_REQUEST,
-  }),
-);
+export const AllocRead = defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
+  callers,
+  items: 'bytes',
+  schema: ALLOCATION_REQUEST,
+});
 export const AllocSignIdentities = defineRpcMethod<
   NodeProof & IdentityQuery,
   { readonly identities: readonly SignedIdentity[] }

@@ -13,7 +13,7 @@ export interface AgentCheck {
   readonly runningVersion: string | undefined;
   /** Why the new version would not start. */
   readonly problems: readonly string[];
-  /** Mistakes of extensions, and names that they share with built-ins. */
+  /** Names of extensions that have a reserved prefix. */
   readonly warnings: readonly string[];
 }
 

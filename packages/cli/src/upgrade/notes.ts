@@ -2,6 +2,7 @@ import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
 import { APP_NOTES } from './app-notes.js';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
+import { EXTENSION_NOTE } from './extension-notes.js';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
 export interface Note<Subject> {
@@ -24,4 +25,4 @@ export interface Machine {
 export const JOB_NOTES: readonly Note<Job>[] = [RUN_NOTE, ...APP_NOTES];
 
 /** The most harmful are first. */
-export const MACHINE_NOTES: readonly Note<Machine>[] = [PROXY_NOTE];
+export const MACHINE_NOTES: readonly Note<Machine>[] = [EXTENSION_NOTE, PROXY_NOTE];

@@ -1,7 +1,6 @@
 import { nodeRequest } from '@steppe/agent-core/internal';
 import { count, name, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import * as v from 'valibot';
 import type { Service, Versioned } from '../catalog/service-source.js';
 
@@ -20,9 +19,7 @@ export type ServicesRequest = Infer<typeof schema>;
 export type ServicesReply = Versioned<readonly Service[]> | { readonly refused: 'node' | 'namespace' | 'epoch' };
 
 /** A blocking query with which a node reads services for DNS. Any server answers it. */
-export const NodeGetServices = newerMethod(
-  defineRpcMethod<ServicesRequest, ServicesReply>('Node.GetServices', {
-    callers: ['server', 'client'],
-    schema,
-  }),
-);
+export const NodeGetServices = defineRpcMethod<ServicesRequest, ServicesReply>('Node.GetServices', {
+  callers: ['server', 'client'],
+  schema,
+});

@@ -5,4 +5,3 @@
 export { deriveClientKey } from '../handshake/client-key.js';
 export { PeerTrust } from '../handshake/peer-trust.js';
 export { fleetMethod } from '../method/fleet-method.js';
-export { isNewerMethod, newerMethod } from '../method/newer-method.js';

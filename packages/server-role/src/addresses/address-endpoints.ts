@@ -2,7 +2,6 @@ import { NodeGetAddresses } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { requireNodeSecret } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import type { Clock } from '@steppe/runtime';
 import { awaitIndex } from '@steppe/scheduler';
 import { NODES, type StateStore } from '@steppe/state';
@@ -21,9 +20,9 @@ interface AddressEndpointsDeps {
 }
 
 /** Answers when the nodes of that server admit the machines in the state of this index. */
-const StatusAwaitAddresses = newerMethod(
-  defineRpcMethod<{ readonly index: number }, null>('Status.AwaitAddresses', { callers: ['server'] }),
-);
+const StatusAwaitAddresses = defineRpcMethod<{ readonly index: number }, null>('Status.AwaitAddresses', {
+  callers: ['server'],
+});
 
 /** Serves the addresses of the region's machines to nodes, and lets a new node wait until the others admit it. */
 export class AddressEndpoints implements RpcContribution {

@@ -5,7 +5,6 @@ import type { Membership } from '@steppe/gossip';
 import type { RegionServer } from '@steppe/region';
 import type { UploadReplica } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import type { Leadership, ServerState, StateStore } from '@steppe/state';
@@ -14,9 +13,7 @@ import { UploadListMissing } from '../rpc/upload-endpoints.js';
 import type { RegionServers } from './region-servers.js';
 
 /** The IDs of the servers that share the state. Only a server that reaches a quorum answers. */
-const StatusServerIds = newerMethod(
-  defineRpcMethod<null, readonly string[]>('Status.ServerIDs', { callers: ['server'] }),
-);
+const StatusServerIds = defineRpcMethod<null, readonly string[]>('Status.ServerIDs', { callers: ['server'] });
 
 const CALL_TIMEOUT_MS = 5_000;
 const CHECK_TIMEOUT_MS = 15_000;

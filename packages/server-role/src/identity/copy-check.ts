@@ -2,7 +2,6 @@ import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { SERVER_COPY_REFUSAL } from '@steppe/domain/internal';
 import type { Membership, ServerMember } from '@steppe/gossip';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
-import { newerMethod } from '@steppe/rpc/internal';
 import type { Clock, Logger, Phase, Random, Startable } from '@steppe/runtime';
 import { Duty, replaceFile } from '@steppe/runtime/internal';
 import { SteppeError } from '@steppe/values';
@@ -18,19 +17,18 @@ const LOCATION = v.object({
   /** Where gossip has a live server with the ID. */
   addresses: v.array(v.string()),
 });
-const StatusLocateServer = newerMethod(
-  defineRpcMethod<string, v.InferOutput<typeof LOCATION>>('Status.LocateServer', {
-    callers: ['server'],
-    schema: v.string(),
-  }),
-);
+const StatusLocateServer = defineRpcMethod<string, v.InferOutput<typeof LOCATION>>('Status.LocateServer', {
+  callers: ['server'],
+  schema: v.string(),
+});
 
 /** Tells the original that its copy at this address leads too. It cannot find that out, because it knows no such address. */
-const StatusReportTwin = newerMethod(
-  defineRpcMethod<{ readonly serverId: string; readonly address: string }, null>('Status.ReportTwin', {
+const StatusReportTwin = defineRpcMethod<{ readonly serverId: string; readonly address: string }, null>(
+  'Status.ReportTwin',
+  {
     callers: ['server'],
     schema: v.object({ serverId: v.string(), address: v.pipe(v.string(), v.maxLength(300)) }),
-  }),
+  },
 );
 
 /** RPC addresses: where this data directory has run lately, and where the other servers were. */

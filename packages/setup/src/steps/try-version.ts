@@ -13,7 +13,7 @@ import type { Layout } from '../plan/layout.js';
 export interface VersionTrial {
   /** Why the agent would not start. */
   readonly problem: string | undefined;
-  /** Mistakes of extensions, and names that they share with built-ins. */
+  /** Names of extensions that have a reserved prefix. */
   readonly warnings: readonly string[];
 }
 
