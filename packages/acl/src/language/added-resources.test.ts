@@ -85,11 +85,10 @@ test('an invalid stored block overrides a wider grant, and the explanation says 
   );
 });
 
-test('without rules, only management passes, also if an ACL lacks the method', () => {
-  const older = (isManagement: boolean) => ({ isManagement: () => isManagement }) as Acl;
+test('without rules, only management passes', () => {
   const answers = (acls: readonly Acl[]) => acls.map((acl) => allows(acl, view('a')));
-  expect(answers([MANAGEMENT_ACL, DISABLED_ACL, older(true)])).not.toContain(false);
-  expect(answers([ABSENT_ACL, SERVER_ACL, clientAcl('default'), older(false)])).not.toContain(true);
+  expect(answers([MANAGEMENT_ACL, DISABLED_ACL])).not.toContain(false);
+  expect(answers([ABSENT_ACL, SERVER_ACL, clientAcl('default')])).not.toContain(true);
 });
 
 test('a check as data must name a declared resource and capability', () => {

@@ -18,9 +18,9 @@ import type { SlotLink } from './slot-link.js';
  */
 export interface AllocLink {
   /** Without it, allocations neither wait for predecessors on other nodes nor get their ephemeral disks. */
-  readonly disks?: DiskLink;
+  readonly disks: DiskLink | undefined;
   /** Without it, restarts for changed templates and tokens do not wait for other allocations. */
-  readonly restartSlots?: SlotLink;
+  readonly restartSlots: SlotLink | undefined;
   /** A blocking query for the addresses of the region's machines. */
   readonly addresses: (
     server: string,

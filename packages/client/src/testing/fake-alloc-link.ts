@@ -11,6 +11,8 @@ import type { ServerCallOptions } from '../servers/server-link.js';
 
 /** In-memory servers that hold allocations for the node. */
 export class FakeAllocLink implements AllocLink {
+  readonly disks = undefined;
+  readonly restartSlots = undefined;
   readonly addresses: AllocLink['addresses'] = () => Promise.reject(new Error('this link lists no addresses'));
   /** Calls as `what@ms`, for comparing complete histories. */
   readonly calls: string[] = [];

@@ -9,6 +9,7 @@ const AWS = 'provider=aws tag_key=a tag_value=b';
 const clientWith = (entry: string, servers: string[] = []) =>
   ({
     server: {},
+    extension: [],
     client: { enabled: true, servers, serverJoin: { retryJoin: [AWS, entry] } },
   }) as unknown as AgentConfig;
 

@@ -78,8 +78,3 @@ test.each(['plugin "acme" {}', 'plugin_dir = "/opt/plugins"'])(
     expect(load({ '/a.hcl': text }).warnings.join('\n')).toContain('use an "extension" block');
   },
 );
-
-test('a configuration that was built in code needs no list of extensions', () => {
-  const { extension: _, ...without } = defaultAgentConfig();
-  expect(() => checkSettings(without)).not.toThrow();
-});

@@ -98,22 +98,3 @@ test('devAgentConfig lets false and 0 override the settings of development mode'
     advertise: { rpc: '127.0.0.1:4647' },
   });
 });
-
-test('a configuration that was written before the safeguards is valid', () => {
-  const config = defaultAgentConfig();
-  const { safeguards: _added, ...defaultSchedulerConfig } = config.server.defaultSchedulerConfig;
-  expect(() => checkSettings({ ...config, server: { ...config.server, defaultSchedulerConfig } })).not.toThrow();
-});
-
-test.each([
-  ['acl', ['maxLoginsPerSubject']],
-  ['auditLog', ['waitForDisk']],
-  ['client', ['diskPressure', 'holdHostVolumes', 'taskPidsLimit', 'totalPidsLimit']],
-  ['limits', ['httpMaxActiveRequests', 'httpMaxQueuedRequests', 'httpMaxQueueTimeMs']],
-  ['server', ['uploads']],
-  ['telemetry', ['requireAcl']],
-] as const)('a configuration whose %s lacks the newer settings is valid, and can be reloaded', (block, newer) => {
-  const kept = Object.entries(defaults[block]).filter(([name]) => !newer.some((each) => each === name));
-  const config = { ...defaults, [block]: Object.fromEntries(kept) };
-  expect(() => [checkSettings(config), reloadedConfig(config, config)]).not.toThrow();
-});

@@ -21,7 +21,7 @@ const CLASSES: ReadonlySet<string> = new Set([
 /** The required members of interfaces, which the built-in classes cannot tell, because they may have more. */
 const INTERFACES = {
   AgentAddresses: 'gossipHost http rpcBound rpcPort rpc rpcHost peer',
-  AllocLink: 'addresses clientAllocs allocations signIdentities updateAllocs',
+  AllocLink: 'disks restartSlots addresses clientAllocs allocations signIdentities updateAllocs',
   ClientRuntime:
     'nodeId nodeSecret node servers setServers allocations files usage task checks restart signal metadata hostUsage collect collectAll stats region fingerprintProblem pendingRegistration heartbeatProblem stall onDidContact rememberedServers connect dynamicMetadata applyMetadata identityClaims renewIdentity isRefused heldBack exportDisk deliverDisks stopTasks',
   Clock: 'now monotonic setTimer setTicker',
