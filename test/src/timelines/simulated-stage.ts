@@ -110,6 +110,8 @@ export class SimulatedStage implements Stage {
     // Signing tokens takes real time.
     const assigned = new NodeAllocations({ state, clock, tokens: { sign: async () => [] } });
     return {
+      disks: undefined,
+      restartSlots: undefined,
       addresses: () => Promise.reject(new Error('this link lists no addresses')),
       clientAllocs: (_, node, query, { signal }) => assigned.indexes(node, { ...query, signal }),
       allocations: (_, node, query, { signal }) => assigned.allocations(node, { ...query, signal }),

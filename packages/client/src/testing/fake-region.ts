@@ -22,6 +22,8 @@ export interface FakeRegionState extends RegionStamp {
 
 /** In-memory servers for one node, whose state can be wiped, restored and rolled back. */
 export class FakeRegion implements ServerLink, AllocLink {
+  readonly disks = undefined;
+  readonly restartSlots = undefined;
   readonly addresses: AllocLink['addresses'] = () => Promise.reject(new Error('this link lists no addresses'));
   /** Whether replies lack the stamp, like those of earlier versions. */
   isLegacy = false;

@@ -1,8 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { inspect } from 'node:util';
-import { checkSettings } from '../validate/check-settings.js';
 import { encodeAgentConfig } from '../wire/encode-agent-config.js';
-import { defaultAgentConfig, loadAgentConfig, type LoadedConfig } from './load-agent-config.js';
+import { loadAgentConfig, type LoadedConfig } from './load-agent-config.js';
 
 const load = (texts: Readonly<Record<string, string>>): LoadedConfig =>
   loadAgentConfig(

@@ -3,7 +3,6 @@ import { Secret } from '@steppe/values';
 import type { AgentSettings } from '../schema/agent-settings.js';
 import type { Layer } from '../schema/layer.js';
 import { checkSettings } from '../validate/check-settings.js';
-import { reloadedConfig } from './diff.js';
 import { devAgentConfig } from './dev-agent-config.js';
 import { defaultAgentConfig } from './load-agent-config.js';
 import { withSettings } from './with-settings.js';

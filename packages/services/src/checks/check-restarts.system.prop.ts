@@ -37,6 +37,8 @@ const JOB = canonicalJob(
 function link(): AllocLink {
   const allocation = { ...ALLOCATION_WIRE.empty, id: ID, taskGroup: 'g', allocModifyIndex: 1, jobModifyIndex: 1 };
   return {
+    disks: undefined,
+    restartSlots: undefined,
     addresses: () => Promise.reject(new Error('this link lists no addresses')),
     clientAllocs: (_server, _node, { minIndex }, { signal }) =>
       minIndex === 0
