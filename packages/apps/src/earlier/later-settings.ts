@@ -1,5 +1,4 @@
-// The settings that the command lines of 0.5.0 do not know. Those drop them from a specification, and would lose all cron tasks over
-// an unknown key. But they copy the job, so these settings are read from there.
+// The settings that a stored specification can lack although its job has them, as after a change by 0.5.0. They are read from the job.
 import type { Job } from '@steppe/api';
 import { APP_META, restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';

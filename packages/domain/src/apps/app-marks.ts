@@ -37,7 +37,7 @@ export const APP_META = {
   check: 'steppe_deploy_check',
   /** In a group: `true` if nodes restart its instances that stay unhealthy. */
   restartUnhealthy: 'steppe_restart_unhealthy',
-  /** The time limits of the cron tasks. Earlier command lines would lose all tasks over an unknown key in `cron`. */
+  /** The time limits of the cron tasks. The stored form of `cron` has no key for them. */
   cronTimeouts: 'steppe_deploy_cron_timeouts',
   /** The command that runs before the volumes are saved. */
   backupCommand: 'steppe_deploy_backup_command',

@@ -31,7 +31,7 @@ function isDropped({ releases }: AppRecord, name: string): boolean {
   return having.length > 0 && !having.some((each) => each === newest || each === serving);
 }
 
-/** A caller has stopped or purged the job. Old command lines do that to those that their release lacks. */
+/** A caller has stopped or purged the job. That pauses the task, unless the app no longer has it. */
 export const afterStop = (app: AppRecord, task: StoredCronTask): StoredCronTask => ({
   ...task,
   state: task.state !== 'paused' && isDropped(app, task.name) ? 'removed' : 'paused',

@@ -35,7 +35,7 @@ export const emptyApp = ({ namespace, id }: JobKey): AppRecord => ({
   succeededSteps: [],
 });
 
-/** The record of an app, with whatever has happened to its jobs since it was stored, as under a leader of 0.4.0. */
+/** The record of an app, with whatever has happened to its jobs since it was stored. Data of 0.4.0 has only the jobs. */
 export function readApp(reader: StateReader, key: JobKey): AppRecord | undefined {
   if (readNamespace(reader, key.namespace) === undefined) return undefined;
   const row = reader.get(APPS, jobKey(key));

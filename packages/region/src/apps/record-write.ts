@@ -69,7 +69,7 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   const { author, release: handed } = cause;
   const before = syncApp(tx, given) ?? emptyApp(given);
   const previous = readJob(tx, given);
-  // A start registers the same release. Another one starts nothing, also if an old command line brings it.
+  // A start registers the same release. Another one starts nothing, also if it is registered as a plain job.
   const staysStopped = before.keepStopped && (handed !== undefined || !isSameRelease(previous, given));
   const step = readOpenStep(tx, before);
   // After a failed rollout or step, deploying the code that serves is a release too. Otherwise the failure would stay the last word.

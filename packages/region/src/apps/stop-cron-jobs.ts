@@ -34,8 +34,7 @@ export function recordPurge(tx: StateTransaction, job: Job, stamp: Stamp): void 
     if (name === undefined) return;
     putApp(tx, withCronTask(app, { ...afterStop(app, cronTaskOf(app, name)), jobVersion: NONE, release: NONE }));
   } else if (job.id === stepKey(key).id) {
-    // This is how old command lines destroy an app that never got its service.
-    if (app.volumes.length + Object.keys(app.initialValues).length === 0) deleteApp(tx, key);
-    else putApp(tx, { ...app, succeededSteps: [] });
+    // Whoever purges the step of an app that never got its service starts over.
+    putApp(tx, { ...app, succeededSteps: [] });
   }
 }
