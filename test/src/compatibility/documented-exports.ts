@@ -1,7 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { root } from '../workspace/workspace-dirs.js';
-import { isPrivate } from './entry-reports.js';
 import type { Surface } from './surface.js';
 import { EXAMPLE_FILES, USER_PAGES } from './user-docs.js';
 
@@ -23,7 +22,7 @@ const withoutComments = (code: string): string => code.replaceAll(/\/\*[^]*?\*\/
 
 /** The exports that the user docs import or mention. A mention that fits several entries counts for all of them. */
 export function findDocumentedExports(exports: Exports): Exports {
-  const entries = Object.keys(exports).filter((entry) => !isPrivate(entry));
+  const entries = Object.keys(exports);
   const pages = USER_PAGES.map(({ path }) => path);
   const imported = new Set([...pages, ...EXAMPLE_FILES].flatMap((path) => importsIn(read(path))));
   const shown = new Set(imported);

@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url';
 
 /** All names that programs, files and people outside the repository use. */
 export interface Surface {
-  /** Exported names by package entry, such as `@steppe/acl/di`. */
+  /** Exported names by public entry, such as `@steppe/acl/di`. */
   readonly exports: Readonly<Record<string, readonly string[]>>;
   /** `METHOD /path` */
   readonly routes: readonly string[];
@@ -71,27 +71,41 @@ async function listRoutes(built: <T>(path: string) => Promise<T>): Promise<reado
 
 interface PackageJson {
   readonly name: string;
+  readonly private?: boolean;
   readonly exports?: Readonly<Record<string, { readonly types: string }>>;
 }
 
-/** The path of the declarations of each package entry. */
-export function readEntries(root: string): ReadonlyMap<string, string> {
+function readPackages(root: string): readonly { readonly directory: string; readonly manifest: PackageJson }[] {
   const directories = ['packages', 'apps'].flatMap((group) =>
     readdirSync(join(root, group))
       .toSorted()
       .map((name) => join(root, group, name)),
   );
-  return new Map(
-    directories.flatMap((directory) => {
-      const { name, exports = {} } = JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as PackageJson;
-      return Object.entries(exports).map(([entry, { types }]) => [join(name, entry), join(directory, types)] as const);
-    }),
-  );
+  return directories.map((directory) => ({
+    directory,
+    manifest: JSON.parse(readFileSync(join(directory, 'package.json'), 'utf8')) as PackageJson,
+  }));
 }
 
-/** Reads the exports from the declarations written by the compiler. */
-export const exportsOf = (root: string): Surface['exports'] =>
-  Object.fromEntries(Array.from(readEntries(root), ([entry, path]) => [entry, readNames(path).toSorted()]));
+/** The path of the declarations of each package entry. */
+export const readEntries = (root: string): ReadonlyMap<string, string> =>
+  new Map(
+    readPackages(root).flatMap(({ directory, manifest: { name, exports = {} } }) =>
+      Object.entries(exports).map(([entry, { types }]) => [join(name, entry), join(directory, types)] as const),
+    ),
+  );
+
+export const listPublished = (root: string): readonly string[] =>
+  readPackages(root).flatMap(({ manifest }) => (manifest.private === true ? [] : manifest.name));
+
+/** Reads the exports of the public entries from the declarations written by the compiler. */
+export function exportsOf(root: string): Surface['exports'] {
+  const published = listPublished(root);
+  const entries = [...readEntries(root)].filter(
+    ([entry]) => !entry.endsWith('/internal') && published.includes(entry.split('/', 2).join('/')),
+  );
+  return Object.fromEntries(entries.map(([entry, path]) => [entry, readNames(path).toSorted()]));
+}
 
 function readNames(path: string): readonly string[] {
   const text = readFileSync(path, 'utf8');

@@ -1,11 +1,13 @@
 import { readdirSync } from 'node:fs';
 import { DOCUMENTS, type Document } from '../docs/documents.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { isPrivate } from './entry-reports.js';
+import { listPublished } from './surface.js';
+
+const PUBLISHED = listPublished(root);
 
 function isForUsers({ path }: Document): boolean {
   const owner = /^(?:packages|apps)\/([\w-]+)\/README\.md$/.exec(path)?.[1];
-  if (owner !== undefined) return !isPrivate(`@steppe/${owner}`);
+  if (owner !== undefined) return PUBLISHED.includes(`@steppe/${owner}`);
   return /^(?:README\.md|examples\/|docs\/(?!internals\/|design\.md))/.test(path);
 }
 

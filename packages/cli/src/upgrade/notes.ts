@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
+import { BACKUPS_JOB } from '../backups/stored-secrets.js';
 import { APP_NOTES } from './app-notes.js';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
 import { EXTENSION_NOTE } from './extension-notes.js';
@@ -21,8 +22,15 @@ export interface Machine {
   readonly environment: Readonly<Record<string, string | undefined>>;
 }
 
+const BACKUPS_NOTE: Note<Job> = {
+  version: '0.7.0',
+  applies: ({ Namespace, ID }) => Namespace === BACKUPS_JOB.namespace && ID === BACKUPS_JOB.id,
+  isGeneral: true,
+  text: 'The job of 0.6.0 can delete a complete backup if the storage fails a read, and an upgrade does not replace it. Run `steppe backups enable` of this version.',
+};
+
 /** The most harmful are first. */
-export const JOB_NOTES: readonly Note<Job>[] = [RUN_NOTE, ...APP_NOTES];
+export const JOB_NOTES: readonly Note<Job>[] = [BACKUPS_NOTE, RUN_NOTE, ...APP_NOTES];
 
 /** The most harmful are first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [EXTENSION_NOTE, PROXY_NOTE];

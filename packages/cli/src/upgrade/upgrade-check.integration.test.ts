@@ -66,6 +66,13 @@ test.each([
   expect((await check(['-from=0.6.1'], { script })).out).toMatch(/^Upgrade from 0\.6\.1 /);
 });
 
+test('the job of the backups is named only before the upgrade', async () => {
+  const job = { ...jobSpec('backups'), Namespace: 'steppe.backups' };
+  const script = { 'GET /v1/jobs': [job], 'GET /v1/job/backups': job };
+  expect((await check(['-from=0.6.0'], { script })).out).toContain('steppe backups enable');
+  expect((await check(['-from=0.7.0'], { script })).out).not.toContain('steppe backups enable');
+});
+
 test('a node that is too old fails the check', async () => {
   const script = { 'GET /v1/nodes': [{ Name: 'elm', Status: 'initializing', Version: '2+steppe.0.5.0' }] };
   const error = expect.stringContaining(
