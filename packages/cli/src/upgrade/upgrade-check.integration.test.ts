@@ -101,3 +101,13 @@ test('a configuration that does not load fails the check', async () => {
   const result = await check([], { config: 'client {', script: { 'GET /v1/jobs': denied } });
   expect(result).toMatchObject({ code: 1, out: expect.stringMatching(/would not start[^]*Nothing was checked/) });
 });
+
+test('a configuration or a TLS file in UTF-16 without a byte order mark fails the check', async () => {
+  const unmarked = (text: string): string => Buffer.from(text, 'utf16le').toString();
+  const ca = join(writeFiles(createTempDirectory(), { 'ca.pem': unmarked('-----BEGIN') }), 'ca.pem');
+  const configs = { 'agent.hcl': unmarked(CLIENT), 'ca.pem': `${CLIENT}vault { enabled = true ca_file = "${ca}" }` };
+  for (const [file, config] of Object.entries(configs)) {
+    const out = expect.stringMatching(new RegExp(`would not start[^]*${file}: line .* save it as UTF-8`));
+    expect(await check([], { config })).toMatchObject({ code: 1, out });
+  }
+});
