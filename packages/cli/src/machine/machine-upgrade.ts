@@ -1,5 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
-import { compareVersionTexts, versionRefusal } from '@steppe/domain/internal';
+import { compareVersionTexts } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
@@ -83,8 +83,6 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
   for (const machine of await putInOrder(machines, flags, io)) {
     const { destination, facts } = machine;
     const installed = steppeVersionOf(facts.current);
-    const outdated = versionRefusal(destination, installed || undefined);
-    if (outdated !== undefined) throw new Error(`${outdated}.\nNothing was changed.`);
     if (flags.force !== true && compareVersionTexts(installed, BUILD.steppeVersion) > 0) {
       throw new Error(
         `Nothing was changed: ${destination} has version ${installed}, and this program is ${BUILD.steppeVersion}, which may not read its data. Install ${installed} here, or roll back with -force.`,

@@ -81,7 +81,7 @@ async function createMachine({
     ? { 'etcd/member.json': JSON.stringify({ cluster: { id: 'c' }, servers }) }
     : { 'state/state.mdb': 'rows' };
   writeFiles(join(layout.dataDir, 'server'), { 'server-id': 'id', ...storage });
-  writeFiles(layout.dataDir, { 'server-urls': [address, ...others].map((each) => `https://${each}:4646`).join(' ') });
+  writeFiles(layout.dataDir, { 'server-urls': others.map((each) => `https://${each}:4646`).join(' ') });
   const log = openSync(layout.log, 'a');
   const agent = spawn('sleep', ['604'], { stdio: ['ignore', log, log] });
   closeSync(log);
