@@ -167,7 +167,6 @@ export { jobProblems } from './job/checks/job-problems.js';
 export type { JobLimits } from './job/checks/job-problems.js';
 export { changeProblem } from './job/checks/changes.js';
 export { problemText } from './job/checks/problem-text.js';
-export type {} from './job/checks/job-context.js';
 export { jobWarnings, warningText } from './job/checks/warnings.js';
 export type { JobWarningOptions } from './job/checks/warnings.js';
 export { encodeLaunch, nextLaunch } from './job/cron/next-launch.js';

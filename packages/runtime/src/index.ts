@@ -11,7 +11,6 @@ export { Backoff } from './waiting/backoff.js';
 export type { BackoffOptions } from './waiting/backoff.js';
 export { Deferred } from './waiting/deferred.js';
 export { Gate } from './waiting/gate.js';
-export {} from './waiting/wakeable-sleep.js';
 
 export { SystemRandom } from './random/random.js';
 export type { Random } from './random/random.js';

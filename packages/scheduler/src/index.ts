@@ -25,7 +25,6 @@ export type {
   PlanRejectionTrackerDeps,
   PlanRejectionTrackerOptions,
 } from './plan/plan-rejection-tracker.js';
-export {} from './plan/preemption-writes.js';
 export { newlyPlaced, planWrites } from './plan/plan-writes.js';
 
 export { ConditionCache, meets } from './feasibility/condition.js';

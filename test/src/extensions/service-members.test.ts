@@ -68,6 +68,7 @@ type Differences = {
 
 test('the members that an agent demands of a replacement are the required ones of its type', () => {
   // The compiler names each member that is in only one of the two.
+  // oxlint-disable-next-line typescript/no-generated-empty-object-type -- it is empty while the two agree
   const differences: Record<Differences, never> = {};
   expect(differences).toEqual({});
 });

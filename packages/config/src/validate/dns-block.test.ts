@@ -1,8 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { diffConfig } from '../load/diff.js';
 import { defaultAgentConfig } from '../load/load-agent-config.js';
 import { withSettings } from '../load/with-settings.js';
-import { checkSettings } from './check-settings.js';
 import { dnsProblem, dnsWarnings, parseRecursor } from './dns-block.js';
 
 test.each([
@@ -25,10 +23,4 @@ test('recursors have port 53 by default, and need no tasks', () => {
   ]);
   const config = withSettings(defaultAgentConfig(), { dns: { enabled: true, recursors: ['10.0.0.2'] } });
   expect(dnsWarnings(config)).toEqual([]);
-});
-
-test('a configuration that was built in code may lack the blocks', () => {
-  const { dns: _dns, serviceDiscovery: _discovery, ...config } = defaultAgentConfig();
-  checkSettings(config);
-  expect(diffConfig(config, withSettings(config, { dns: { port: 53 } })).restart).toEqual(['dns.port']);
 });

@@ -15,7 +15,7 @@ function serverWith(ageMs: number, code?: string) {
   });
   const guard = new StaleStateGuard({
     resolver: { resolve: () => (isRevoked ? Promise.reject(permissionDenied()) : CALLER) },
-    state: { ageMs, catchUp } as unknown as StateStore,
+    state: { isLoaded: true, ageMs, catchUp } as unknown as StateStore,
     engine: { trouble: code === undefined ? undefined : { code, message: '', isWritable: false } },
     leadership: { leader: () => undefined, onDidChange: () => () => undefined } as unknown as Leadership,
   });
