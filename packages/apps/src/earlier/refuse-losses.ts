@@ -11,7 +11,6 @@ import type { AppCommands } from '../project/app-commands.js';
 import { OF_HEROKU, stepsOfBuild } from '../project/build-choice.js';
 import { controlsPrograms, isPublic, publicPatternsOf } from '../project/build-values.js';
 import { listBuilds } from '../project/build.js';
-import { mayExportDefault } from '../project/default-export.js';
 import { readStart, type Start } from '../project/entry-point.js';
 import type { PackagedApp } from '../project/package-app.js';
 import type { Installation } from '../project/packages.js';
@@ -56,7 +55,7 @@ export const refuseLossesBeforeBuild = (deployment: Unbuilt): void =>
 
 /** @throws APP_REFUSED */
 export const refuseLossesAfterBuild = (deployment: Built): void =>
-  refuseLosses(deployment, [findLostFiles, findLostLinks, findLostEntry, findLostCalls]);
+  refuseLosses(deployment, [findLostFiles, findLostLinks, findLostEntry]);
 
 function refuseLosses<Subject extends Deployment>(subject: Subject, checks: readonly Check<Subject>[]): void {
   const before = readPredecessor(subject);
@@ -180,19 +179,4 @@ function findLostEntry({ app, request, packaged, entry }: Built, { rules, spec }
   const { setting } = TERMS[app.caller];
   const copy = app.spec === undefined ? ', and copy the printed task into your job file' : '';
   return `The app would run ${relativeName(project.directory, path)} in place of ${targetOf(web)}. To keep a module of the project, name it with ${setting('entry')}. To accept the change, deploy once with ${setting('entry', '')}${copy}.`;
-}
-
-/** Without `run`, the node has chosen whether to call a default export. A job file of the user's keeps what it has. */
-function findLostCalls({ app, request, packaged: { entry, workers } }: Built): string | undefined {
-  const { project, settings } = request;
-  if (app.spec === undefined || (settings.run ?? app.spec.settings.run) !== undefined) return undefined;
-  const web = entry?.isSite === true || entry?.isBuiltServer === true ? undefined : entry;
-  const modules = [{ name: 'web', command: web }, ...workers].flatMap(({ name, command }) => {
-    const process = processNamed(app.spec, name);
-    if (process === undefined || command === undefined || !runs(process, project.directory, command.module)) return [];
-    return mayExportDefault(command.module) ? relativeName(project.directory, command.module) : [];
-  });
-  if (modules.length === 0) return undefined;
-  const { setting } = TERMS[app.caller];
-  return `A default function of ${[...new Set(modules)].join(', ')} would no longer be called. If it must be, deploy once with ${setting('run', 'function')}, which applies to the modules of all processes. If the module starts by itself or exports an Express app, deploy once with ${setting('run', 'program')}.`;
 }

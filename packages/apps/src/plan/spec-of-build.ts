@@ -87,7 +87,7 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
   // The helper has no function to call.
   const withRun = (each: Process): Process => ({
     ...each,
-    run: each.module === layout.helper ? 'program' : run,
+    run: run && (each.module === layout.helper ? 'program' : run),
   });
   const { domains, entry, target } = build;
   const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;

@@ -1,5 +1,5 @@
 import { variablePath } from '@steppe/domain/apps/internal';
-import { realpathSync, statSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { forgetDigests, messagesTo } from '#workstation';
 import { requireTarget } from '../choice/target-places.js';
@@ -21,10 +21,10 @@ import { readCommands, type AppCommands } from './app-commands.js';
 import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import { runBuilds } from './build.js';
 import { compareCommits, currentCommit, describeCommit, readCommit } from './commit.js';
-import { judgeDefaultExport } from './default-export.js';
+import type { Start } from './entry-point.js';
 import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
-import { packageApp } from './package-app.js';
+import { packageApp, type PackagedApp } from './package-app.js';
 import { readInstallation, type Installation } from './packages.js';
 import type { BuildRequest, ProjectBuild } from './project-build.js';
 import { describeRelease } from './release-notices.js';
@@ -119,13 +119,13 @@ async function assemble(
   refuseLossesAfterBuild({ app, request, installation, commands, entry, packaged, outsideLinks });
   if (outsideLinks !== '')
     warn(`the site follows no link out of its directory. Copy the files of these into it: ${outsideLinks}`);
-  if ((chosen.run ?? app.spec?.settings.run) === undefined && (entry !== undefined || commands.start === undefined))
-    judgeDefaultExport(project, packaged.entry, terms).forEach(addCaveat);
+  const isNewProgram = app.spec === undefined && isProgram(packaged, entry === undefined ? commands.start : undefined);
   const privatePort = commands.hasWeb ? await choosePrivatePort(context, domains) : undefined;
   // A job file of the user's may be that of an app which has long been running.
   const settings = settingsOf(
     {
       ...(isStaged && !kept.spec && { restartUnhealthy: false }),
+      ...(isNewProgram && { run: 'program' as const }),
       ...chosen,
       ...(privatePort !== undefined && { privatePort }),
     },
@@ -229,6 +229,14 @@ async function choosePrivatePort(context: Context, domains: readonly string[]): 
   const ingress = await client.get('/v1/steppe/ingress', { stale: true });
   return ingress.HasController && ingress.Namespaces.includes(app.namespace);
 }
+
+/** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
+const isProgram = ({ entry }: PackagedApp, start: Start | undefined): boolean =>
+  entry === undefined ||
+  entry.isSite ||
+  entry.isBuiltServer ||
+  start !== undefined ||
+  !readFileSync(entry.module).includes('export');
 
 function ignoreValuesFile({ local }: Installation, path: string, report: Report): void {
   if (!statSync(path).isFile()) return;

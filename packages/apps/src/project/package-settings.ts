@@ -104,8 +104,8 @@ const OF_TARGET = {
     'process runs the app without isolation.',
   ),
   run: setting(
-    v.picklist(['program', 'function'], 'must be program or function'),
-    'Whether the default export is called. The default is program, which does not call it.',
+    v.picklist(['program', 'function', ''], 'must be program or function'),
+    'Whether the default export is called.',
   ),
   node: setting(
     v.string('must be a string, such as "24"'),

@@ -22,12 +22,12 @@ export interface Settings extends ServiceSettings, Pick<Runtime, 'cpu' | 'memory
 
 /** @param nameOf - names a setting as the caller has given it @throws APP_SETTING_INVALID */
 export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting']): void {
-  const { port = 0, checkPath = '', healthyDeadline, isolation = 'sandbox', run = 'program' } = chosen;
+  const { port = 0, checkPath = '', healthyDeadline, isolation = 'sandbox', run = '' } = chosen;
   const check = (isValid: boolean, key: keyof PackageSettings, rule: string): void => {
     if (!isValid) throw appError('APP_SETTING_INVALID', `${nameOf(key)} must ${rule}`);
   };
   check(['sandbox', 'process'].includes(isolation), 'isolation', `be sandbox or process, got ${isolation}`);
-  check(['program', 'function'].includes(run), 'run', `be program or function, got "${run}"`);
+  check(['', 'program', 'function'].includes(run), 'run', `be program, function or empty, got ${run}`);
   check(
     chosen.legacy !== true,
     'legacy',
@@ -74,6 +74,6 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
       restartUnhealthy: true,
     }),
     isolation: chosen.isolation ?? (runtime?.isolation === 'process' ? 'process' : undefined),
-    run: chosen.run ?? old?.run ?? 'program',
+    run: (chosen.run ?? old?.run) || undefined,
   };
 }

@@ -44,11 +44,11 @@ async function expectRefusal(shop: Shop, text: string, line = 'deploy'): Promise
 test.each([OF_030, OF_040, OF_050, OF_060])('an app with the mark %s that loses nothing is deployed', async (rules) => {
   const shop = await deployedBy(rules);
   await shop.succeed('deploy');
-  expect([shop.job().Meta?.['steppe_deploy_rules'], shop.task().Config?.['run']]).toEqual(['4', 'program']);
+  expect(shop.job().Meta?.['steppe_deploy_rules']).toBe('4');
   expect((await shop.record()).Releases[0]?.Spec).toMatchObject({
     isLegacy: false,
     rules: 4,
-    runtime: { knowsRun: true },
+    runtime: { knowsRun: false },
   });
 });
 
@@ -162,13 +162,10 @@ test('an app of 0.3.0 without a sandbox chooses its home directory', async () =>
   for (const line of ['app env set HOME=/home/steppe', 'deploy']) await shop.succeed(line);
 });
 
-test.each(['program', 'function'])('a default export that the node may have called needs -run=%s', async (run) => {
+test('an app without run does not get one, which could take the call of its default export', async () => {
   const shop = (await deployedBy(OF_060)).write({ 'server.js': 'export default (context) => {};' });
-  await expectRefusal(shop, 'A default function of server.js');
-  await shop.succeed('app env set A=1');
+  await shop.succeed('deploy');
   expect(shop.task().Config?.['run']).toBeUndefined();
-  for (const line of [`deploy -run=${run}`, 'deploy']) await shop.succeed(line);
-  expect(shop.task().Config?.['run']).toBe(run);
 });
 
 test("for a job file of the user's, the staged files show the rules, or else the job does", async () => {

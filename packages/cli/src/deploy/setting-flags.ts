@@ -22,7 +22,8 @@ export const SETTING_FLAGS = {
   isolation: { kind: 'string', usage: 'sandbox, or process to run without isolation; initially sandbox' },
   run: {
     kind: 'string',
-    usage: 'program, or function to call the default export; initially program',
+    usage:
+      'program, function to call the default export, or empty to let the node decide; initially program for most apps',
   },
   node: {
     kind: 'string',

@@ -51,7 +51,7 @@ test('flags at their limits last until others replace them, and so do scaled cou
     changes: [],
     error: expect.stringContaining('keeps running without isolation'),
   });
-  await shop.succeed('deploy -count=2 -port=0 -tag= -check-path= -isolation=sandbox -run=program -entry=');
+  await shop.succeed('deploy -count=2 -port=0 -tag= -check-path= -isolation=sandbox -run= -entry=');
   expect(shop.group()).toMatchObject({
     Count: 2,
     Networks: [{ DynamicPorts: [{}] }],
@@ -61,7 +61,6 @@ test('flags at their limits last until others replace them, and so do scaled cou
     isolation: 'sandbox',
     heartbeat: '1s',
     module: 'local/app/server.js',
-    run: 'program',
     work_dir: '${NOMAD_TASK_DIR}/app',
   });
 });
@@ -196,19 +195,14 @@ describe('the setting run', () => {
   });
 
   test.each([
-    ['', {}, 'program', true],
-    ['', { start: 'node server.js' }, 'program', false],
-    ['-entry=server.js', { start: 'node server.js' }, 'program', true],
-    ['-run=function', {}, 'function', false],
-  ])('a module with an export, %j and the scripts %j gets %s (warning: %s)', async (flag, scripts, run, warns) => {
+    ['', {}, undefined],
+    ['', { start: 'node server.js' }, 'program'],
+    ['-entry=server.js', { start: 'node server.js' }, undefined],
+    ['-run=', { start: 'node server.js' }, undefined],
+  ])('a module with an export, %j and the scripts %j gets %s', async (flag, scripts, run) => {
     const shop = await Shop.create({}, { scripts });
-    const { error } = await shop.write({ 'server.js': 'module.exports = () => {};' }).succeed(`deploy ${flag}`);
-    expect([runs(shop), error.includes('deploy with -run=function')]).toEqual([[run], warns]);
-    expect((await shop.succeed('deploy')).error).not.toContain('-run');
-  });
-
-  test('it cannot be left to the node', async () => {
-    expect(await (await Shop.create()).run('deploy -run=')).toMatchObject(refusal('-run must be program or function'));
+    await shop.write({ 'server.js': 'module.exports = () => {};' }).succeed(`deploy ${flag}`);
+    expect(runs(shop)).toEqual([run]);
   });
 
   test('a command for the shell is never a function', async () => {
