@@ -214,7 +214,7 @@ function decodeScale(body: Buffer, { namespace, id }: JobKey) {
 /** Decodes the body of `/v1/job/:id/revert`. */
 function decodeRevert(body: Buffer, id: string) {
   const { jobId, ...rest } = REVERT_WIRE.decode(jsonBody(body), 'Request');
-  // Differs from Nomad: earlier versions of Steppe did not ask for the id.
+  // Differs from Nomad: the path already names the job, so the body need not.
   if (jobId !== '') assertNamed(jobId, id);
   return rest;
 }

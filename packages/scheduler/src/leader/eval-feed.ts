@@ -47,8 +47,7 @@ export class EvalFeed {
     if (type !== 'system' || status !== 'pending' || triggeredBy !== 'node-update') return;
     const home = node(nodeId);
     if (home !== undefined && isReady(home) && this.#broker.isEnabled && !this.#isOutstanding(evaluation))
-      // A program's own broker may have only the members of 0.3.0.
-      this.#broker.opening?.add(evaluation);
+      this.#broker.opening.add(evaluation);
   }
 
   /** Handles new or additional capacity on a node. @param index - state index of the change */

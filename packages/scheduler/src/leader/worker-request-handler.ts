@@ -82,8 +82,8 @@ export class WorkerRequestHandler extends BrokerEvalSource implements Omit<Plann
     if (type === undefined) throw planJobNotFound(job.namespace, job.id);
     broker.pauseNackTimer(evalId, evalToken);
     try {
-      // The node may have opened after the evaluation was delivered. A broker of 0.3.0 does not know.
-      const isHeld = (): boolean => broker.opening?.holds({ type, priority: plan.priority }, nodeIds);
+      // The node may have opened after the evaluation was delivered.
+      const isHeld = (): boolean => broker.opening.holds({ type, priority: plan.priority }, nodeIds);
       for (let isOverdue = false; !isOverdue && isHeld(); )
         isOverdue = await new Promise<boolean>((resolve) => broker.opening.onceChanged(resolve));
       return await queue.submit(plan);
