@@ -463,9 +463,6 @@ importers:
       '@steppe/config':
         specifier: workspace:*
         version: link:../config
-      '@steppe/gossip':
-        specifier: workspace:*
-        version: link:../gossip
       '@steppe/http':
         specifier: workspace:*
         version: link:../http

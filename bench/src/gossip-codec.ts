@@ -1,14 +1,7 @@
 // Measures encoding and decoding of messages, compared with general MessagePack libraries on the same values.
 import { decode as decodeMsgpack, encode as encodeMsgpack } from '@msgpack/msgpack';
-import {
-  decodePacketMessage,
-  encodePacketMessage,
-  encodeStreamMessage,
-  NOMAD_VERSIONS,
-  StreamCodec,
-  type PacketMessage,
-  type StreamMessage,
-} from '@steppe/gossip';
+import { StreamCodec, type PacketMessage, type StreamMessage } from '@steppe/gossip';
+import { decodePacketMessage, encodePacketMessage, encodeStreamMessage, NOMAD_VERSIONS } from '@steppe/gossip/internal';
 import { Packr } from 'msgpackr';
 import { table } from './statistics.js';
 

@@ -1,5 +1,6 @@
 // A large region that is half full, for the benchmarks of placement.
-import { ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
+import type { Allocation, Node } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 
 export const NODES = 5_000;
 export const ALLOCATIONS = 10_000;

@@ -2,14 +2,8 @@
 // run on the event loop in one run and in threads in the other.
 import type { Evaluation } from '@steppe/domain';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import {
-  ALLOCATIONS as ALLOCATION_TABLE,
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  MemoryEngine,
-  NODES as NODE_TABLE,
-  saveState,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, saveState } from '@steppe/state';
+import { ALLOCATIONS as ALLOCATION_TABLE, NODES as NODE_TABLE } from '@steppe/state/internal';
 import { createTempDirectory, removeDirectory } from '@steppe/testing';
 import { createWriteStream, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,4 @@
-import { statOf } from '@steppe/runtime';
+import { statOf } from '@steppe/runtime/internal';
 import { readdirSync, readFileSync } from 'node:fs';
 
 /** Milliseconds in a clock tick, which is the same on all platforms. */

@@ -1,13 +1,7 @@
 // Measures operations of the evaluation broker per second with a short and a long queue, how many allocations a scheduler places per
 // second in a large region that is half full, the CPU time for planning a job beside Nomad, and the work pool beside p-queue.
-import {
-  canonicalJob,
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  EVALUATION_WIRE,
-  JOB_WIRE,
-  type Allocation,
-  type Evaluation,
-} from '@steppe/domain';
+import { canonicalJob, JOB_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { SystemClock, SystemRandom } from '@steppe/runtime';
 import { EvalBroker, GenericScheduler, type DraftPlan, type Planner, type SchedulingState } from '@steppe/scheduler';
 import { SeededRandom } from '@steppe/testing';

@@ -11,16 +11,15 @@ import {
 } from '@steppe/domain';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import {
-  ALLOCATIONS,
   BUILT_IN_TABLES,
   EngineStateStore,
   EVALUATIONS,
   JOB_VERSIONS,
   JOBS,
   MemoryEngine,
-  NODES,
   saveState,
 } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import type { BuiltAgent } from '@steppe/test/kit';
 import { removeDirectory } from '@steppe/testing';
 import { createWriteStream, readFileSync } from 'node:fs';

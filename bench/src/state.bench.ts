@@ -1,7 +1,8 @@
 // Measures acknowledged writes per second with the lmdb engine, compared with a bare file whose writers share flushes, and how long a
 // restart with all objects takes.
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
-import { BUILT_IN_TABLES, EngineStateStore, LmdbEngine, NODE_SECRETS } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, LmdbEngine } from '@steppe/state';
+import { NODE_SECRETS } from '@steppe/state/internal';
 import { createTempDirectory, removeDirectory } from '@steppe/testing';
 import { open } from 'node:fs/promises';
 import { join } from 'node:path';

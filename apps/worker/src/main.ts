@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 import './early-signals.js';
 import { runProgram } from '@steppe/command-line';
-import { CLIENT_AGENT_FLAGS } from '@steppe/config';
+import { CLIENT_AGENT_FLAGS } from '@steppe/config/internal';
 import { holdYoungGeneration } from '@steppe/runtime/internal';
 
 // An agent keeps working even if nothing reads its log.
@@ -24,7 +24,7 @@ process.exit(
       help: 'Runs a client agent in the foreground until a signal ends it. `steppe-worker join -help` shows how to add this machine to a cluster, `steppe-worker start` starts its agent again, `steppe-worker upgrade` restarts it after an installation, `steppe-worker leave` takes it out, `steppe-worker doctor` checks it, and `steppe-worker config validate` checks configuration files.',
       flags: CLIENT_AGENT_FLAGS,
       // The agent is loaded on demand, so that help and completion are quick.
-      version: async () => (await import('@steppe/agent-core')).versionText(),
+      version: async () => (await import('./version.js')).versionText(),
       run: async (args) => {
         const releaseAfterStart = holdYoungGeneration();
         const [{ runAgentCommand }, { createWorkerAgent }] = await Promise.all([

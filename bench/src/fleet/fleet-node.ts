@@ -1,5 +1,4 @@
 import { RpcAllocLink, RpcServerLink, RpcVolumeLink, UsageReporter, VolumeChanges } from '@steppe/agent-core/internal';
-import { systemResolver } from '@steppe/client';
 import {
   AllocReporter,
   createServerParts,
@@ -7,6 +6,7 @@ import {
   NodeSession,
   noRegionStore,
   RegionGuard,
+  systemResolver,
   type UsageSampler,
 } from '@steppe/client/internal';
 import type { NodeRegistration } from '@steppe/domain';

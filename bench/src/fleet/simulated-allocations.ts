@@ -1,6 +1,7 @@
-import { TASK_EVENTS, type UntimedEvent } from '@steppe/client';
-import type { AllocReporter, NodeSessionDeps } from '@steppe/client/internal';
-import { isTerminalAllocation, type AllocReport, type AssignedAllocation, type TaskEvent } from '@steppe/domain';
+import type { UntimedEvent } from '@steppe/client';
+import { TASK_EVENTS, type AllocReporter, type NodeSessionDeps } from '@steppe/client/internal';
+import type { AllocReport, AssignedAllocation, TaskEvent } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 
 /** Progress counters of a fleet. */
 export interface AllocationCounts {

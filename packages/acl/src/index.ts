@@ -11,7 +11,6 @@ export type { Policy, ResourceDefinitions } from './standalone/policy.js';
 export type { AclResource, ResourceDefinition } from './language/resource.js';
 
 export { parsePolicy } from './language/parse-policy.js';
-export { MAX_POLICY_BYTES } from './language/policy-size.js';
 export type { ParsePolicyOptions } from './language/parse-policy.js';
 export type {
   CapabilityRule,
@@ -34,27 +33,10 @@ export {
   SERVER_ACL,
 } from './decision/special-acls.js';
 export { allows, parseCheck } from './decision/checks.js';
-export type { AclCheck, CheckName, PlainCheckName, ResourceCheck, VariableCheck } from './decision/checks.js';
+export type { AclCheck, PlainCheckName, ResourceCheck, VariableCheck } from './decision/checks.js';
 export { allowedCapabilities } from './decision/allowed-capabilities.js';
 export { CheckBatch } from './decision/batch.js';
 export type { BatchAnswer } from './decision/batch.js';
-export {
-  permissionDenied,
-  serversUnreachable,
-  signedTokenInvalid,
-  tokenExpired,
-  tokenMalformed,
-  tokenNotFound,
-} from './errors.js';
-export type { AclError, AclErrorDetail } from './errors.js';
-export {
-  ACLS_DISABLED_TOKEN,
-  ANONYMOUS_TOKEN,
-  callerLabel,
-  callerOfNode,
-  callerOfToken,
-  LEADER_TOKEN,
-} from './resolution/caller.js';
 export type { ResolvedCaller } from './resolution/caller.js';
 export type { ResolveOptions, TokenResolver, TokenResolverOptions } from './resolution/token-resolver.js';
 export { StorelessTokenResolver } from './resolution/storeless-token-resolver.js';
@@ -68,22 +50,20 @@ export type {
   ClientTokenResolverOptions,
   WorkloadRights,
 } from './resolution/client-token-resolver.js';
-export { policiesOfWorkload } from './resolution/workload-identity.js';
 export type { WorkloadIdentity, WorkloadVerifier } from './resolution/workload-identity.js';
 export { CallerWatch } from './resolution/caller-watch.js';
 export type { CallerWatchDeps, CallerWatchOptions } from './resolution/caller-watch.js';
 
 export { encodeRules } from './language/rules-json.js';
 export { hashPolicy, hashRole, hashToken } from './objects/content-hash.js';
-export { policyProblems, preparePolicy } from './objects/policies.js';
-export { prepareRole, roleProblems } from './objects/roles.js';
+export { preparePolicy } from './objects/policies.js';
+export { prepareRole } from './objects/roles.js';
 export type { PreparedRole, RoleContext } from './objects/roles.js';
-export { isExpired, prepareToken } from './objects/tokens.js';
+export { prepareToken } from './objects/tokens.js';
 export type { PreparedToken, TokenContext, TokenLimits } from './objects/tokens.js';
 export { makeOneTimeToken, redeemOneTimeToken } from './objects/one-time-tokens.js';
-export { bootstrapToken, parseResetIndex } from './objects/bootstrap.js';
+export { bootstrapToken } from './objects/bootstrap.js';
 export type { BootstrapRequest } from './objects/bootstrap.js';
-export { newAclId } from './objects/acl-id.js';
 
 export { explain } from './explain/explain.js';
 export type { Explanation, NamedPolicy, RuleReference } from './explain/explanation.js';

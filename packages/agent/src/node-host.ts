@@ -5,7 +5,7 @@ import {
   type AgentHost,
 } from '@steppe/agent-core';
 import type { AgentConfig } from '@steppe/config';
-import { spawnParserThread, spawnSchedulerThread } from '@steppe/region';
+import { spawnParserThread, spawnSchedulerThread } from '@steppe/region/internal';
 import type { ServerHost } from '@steppe/region-api';
 
 /** Creates the agent of an app. */

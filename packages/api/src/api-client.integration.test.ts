@@ -3,7 +3,8 @@ import { closedPort, createTempDirectory, MockServer } from '@steppe/testing';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { WebSocketServer } from 'ws';
-import { ApiClient, ConnectionFailed, reportIn, UnexpectedResponse } from './index.js';
+import { ApiClient, ConnectionFailed, UnexpectedResponse } from './index.js';
+import { reportIn } from './errors.js';
 import { createClient } from './node/index.js';
 
 type Answer = (request: IncomingMessage, response: ServerResponse) => unknown;

@@ -21,7 +21,7 @@ export interface ApiClientOptions {
    * if the agent has certainly not handled them. Default: 3.
    */
   readonly retries?: number | undefined;
-  /** Sends the requests. Default: {@link fetchTransport} with the address. */
+  /** Sends the requests. Default: `fetch`, to the address. */
   readonly transport?: Transport | undefined;
 }
 

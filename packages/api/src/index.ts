@@ -5,8 +5,7 @@
  */
 export { ApiClient } from './api-client.js';
 export type { ApiClientOptions, RequestOptions, SendOptions } from './api-client.js';
-export { ConnectionFailed, reportIn, UnexpectedResponse } from './errors.js';
-export { fetchTransport } from './fetch-transport.js';
+export { ConnectionFailed, UnexpectedResponse } from './errors.js';
 export type { BodyAt, ItemAt, ParametersAt, ReplyAt, StreamAt } from './operation-types.js';
 export type { Page } from './page.js';
 export type { RequestParameters } from './request-path.js';

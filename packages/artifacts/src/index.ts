@@ -6,6 +6,5 @@ export { ArtifactsHook } from './hook/artifacts-hook.js';
 export { Downloads } from './download/downloads.js';
 export { DownloadProgram } from './download/download-program.js';
 export type { DownloadProgramDeps } from './download/download-program.js';
-export { downloadSettings } from './download/download-settings.js';
 export type { DownloadSettings } from './download/download-settings.js';
 export type { DownloadLimits, DownloadRequest } from './download/download-request.js';

@@ -1,7 +1,6 @@
 export type { CertificateAuthority } from './authority.js';
 export { createCa } from './authority.js';
 export { createCertificateRequest } from './certificate-request.js';
-export type { CertificateErrorDetail } from './errors.js';
 export type { CertificateOrder } from './issue-certificate.js';
 export { issueCertificate } from './issue-certificate.js';
 export { createKey } from './keys.js';

@@ -4,7 +4,6 @@
  * @packageDocumentation
  */
 export type { ClientRuntime, OwnNode } from './runtime/client-runtime.js';
-export { ClientMetrics } from './runtime/client-metrics.js';
 export { ClientRuntimeImpl } from './runtime/client-runtime-impl.js';
 export type { ClientRuntimeDeps } from './runtime/parts/create-parts.js';
 export type { NodeIdentity } from './identity/node-identity.js';
@@ -14,18 +13,12 @@ export type { ClientRuntimeOptions, FingerprintOptions, NodeDescription } from '
 
 export type { ServerCallOptions, ServerLink } from './servers/server-link.js';
 export type { HostResolver } from './servers/server-address.js';
-export { systemResolver } from './servers/system-resolver.js';
 
 export type { Fingerprint, Fingerprinter } from './fingerprint/fingerprinter.js';
-export { builtInFingerprinters } from './fingerprint/built-in-fingerprinters.js';
 
-export type { ClientError, ClientErrorDetail } from './errors.js';
-export { CLIENT_METRICS } from './metrics.js';
+export type { ClientErrorDetail } from './errors.js';
 
 export type { BridgeSettings, GroupNetworkRequest, GroupNetworks } from './drivers/group-networks.js';
-export { resolverText } from './drivers/resolver-settings.js';
-export { DEFAULT_CAPABILITIES } from './drivers/exec/capabilities.js';
-export { PLAIN_DRIVER } from './drivers/alloc-context.js';
 export type {
   DnsSettings,
   DriverAbilities,
@@ -53,22 +46,16 @@ export { TaskCgroups } from './cgroups/task-cgroups.js';
 export type { TaskCgroupsOptions } from './cgroups/task-cgroups.js';
 export { ExecDriver } from './drivers/exec/exec-driver.js';
 export type { ExecDriverDeps } from './drivers/exec/sandbox-driver.js';
-export { execOptions } from './drivers/exec/exec-options.js';
 export type { ExecOptions } from './drivers/exec/exec-options.js';
-export { rawExecOptions, RawExecDriver } from './drivers/raw-exec-driver.js';
-export { findUser } from './drivers/process-user.js';
+export { RawExecDriver } from './drivers/raw-exec-driver.js';
 export type { ProcessUser } from './drivers/process-user.js';
 export type { DeniedIds } from './drivers/denied-ids.js';
 export type { ProcessDriverDeps, RawExecOptions } from './drivers/raw-exec-driver.js';
-export { OWN_FOLDER } from './alloc-fs/records.js';
-export { RotatingFile } from './drivers/supervisor/rotating-file.js';
-export type { FilePosition, RotatingFileOptions } from './drivers/supervisor/rotating-file.js';
+export type { FilePosition } from './drivers/supervisor/rotating-file.js';
 export type { IsolationMode, NodeDriverOptions } from './drivers/node/node-options.js';
 export { NodeDriver } from './drivers/node-driver.js';
 export type { NodeDriverDeps, NodePrograms } from './drivers/node-driver.js';
-export type { TaskContext } from './drivers/node/module-task.js';
 export type { HostedTask } from './task/hosted-task.js';
-export { HOOK_ORDER } from './hooks/allocation-hook.js';
 export type {
   AllocationHook,
   AttachedHook,
@@ -83,7 +70,6 @@ export type {
 } from './hooks/allocation-hook.js';
 export { hookFailure } from './hooks/hook-failure.js';
 export type { HookFailure } from './hooks/hook-failure.js';
-export { TASK_EVENTS } from './task-events.js';
 export type { UntimedEvent } from './task-events.js';
 export type { TaskFolders } from './alloc-fs/alloc-dirs.js';
 export { wrapDriver } from './drivers/wrap-driver.js';
@@ -100,6 +86,5 @@ export type { VolumeLink } from './servers/volume-link.js';
 export type { GarbageCollectorOptions } from './gc/garbage-collector.js';
 export type { CpuLoad } from './host/cpu-load.js';
 export type { FileSystemUsage } from './host/file-systems.js';
-export { mountedFileSystems } from './host/file-systems.js';
 export type { HostMeter, HostUsage } from './host/host-meter.js';
 export type { MemoryUsage } from './host/memory-usage.js';

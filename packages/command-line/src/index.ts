@@ -7,7 +7,6 @@ export type { Completed, NameSource } from './completion/command-candidates.js';
 export type { TypedLine } from './completion/typed-line.js';
 export { answerShell } from './program/answer-shell.js';
 export type { CompletingProgram } from './program/answer-shell.js';
-export { PROGRAM_FLAGS } from './program/program-flags.js';
 export { runProgram } from './program/run-program.js';
 export type { Program } from './program/run-program.js';
 export { flagHelp } from './text/flag-help.js';

@@ -1,8 +1,8 @@
 import { SteppeError } from '@steppe/values';
-import type { Hcl1SyntaxDetail } from '@steppe/hcl';
+import type { Hcl1SyntaxDetail } from '@steppe/hcl/internal';
 
 /** The location of a setting. */
-export interface SettingSource {
+interface SettingSource {
   /** Path of the file, or name of the flag or variable. */
   readonly file: string;
   readonly line?: number;

@@ -4,10 +4,6 @@
  */
 export type { AgentConfig } from './schema/agent-schema.js';
 export { artifactSettings } from './schema/artifact-settings.js';
-export { consulSettings, consulUrl } from './schema/consul-settings.js';
-export type { ConsulSettings } from './schema/consul-settings.js';
-export { vaultSettings } from './schema/vault-settings.js';
-export type { VaultSettings } from './schema/vault-settings.js';
 export { templateSettings } from './schema/template-settings.js';
 export type { TemplateSettings } from './schema/template-settings.js';
 export type { ArtifactSettings } from './schema/artifact-settings.js';
@@ -21,20 +17,15 @@ export { defaultAgentConfig, loadAgentConfig } from './load/load-agent-config.js
 export type { LoadDeps, LoadedConfig, LoadRequest } from './load/load-agent-config.js';
 export { diskFiles } from './load/config-files.js';
 export type { ConfigFiles } from './load/config-files.js';
-export { readSources } from './load/read-sources.js';
-export type { ConfigSource, ReadSources } from './load/read-sources.js';
 export { diffConfig, reloadedConfig } from './load/diff.js';
 export type { ConfigDiff } from './load/diff.js';
 export { machineInterfaces } from './addresses/machine-interfaces.js';
 export { resolveAddresses } from './addresses/resolve-addresses.js';
 
 export { checkSettings } from './validate/check-settings.js';
-export { opensslCiphers } from './validate/cipher-suites.js';
-export { AGENT_FLAGS, CLIENT_AGENT_FLAGS, parseAgentFlags } from './flags/agent-flags.js';
+export { AGENT_FLAGS, parseAgentFlags } from './flags/agent-flags.js';
 export type { AgentFlags } from './flags/agent-flags.js';
 export { parseGoFlags } from '@steppe/values';
 
 export { encodeAgentConfig } from './wire/encode-agent-config.js';
 export type { VersionWire } from './wire/encode-agent-config.js';
-
-export type { ConfigError, ConfigErrorDetail, SettingSource } from './errors.js';

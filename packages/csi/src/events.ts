@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type UntimedEvent } from '@steppe/client';
+import type { UntimedEvent } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 
 const event = (type: string, message: string): UntimedEvent => ({

@@ -25,12 +25,11 @@ export type {
   RetryJoinerOptions,
 } from './membership/retry-joiner.js';
 export type { GossipError, GossipErrorDetail } from './errors.js';
-export { GOSSIP_METRICS } from './metrics.js';
 
 export { Memberlist } from './memberlist/memberlist.js';
 export type { JoinOutcome, MemberlistDeps } from './memberlist/memberlist.js';
 export type { GossipNode, MemberlistDelegate } from './memberlist/delegate.js';
-export { LAN_TIMING, LOCAL_TIMING, NOMAD_VERSIONS, SERVER_TIMING, WAN_TIMING } from './memberlist/options.js';
+export { LAN_TIMING, LOCAL_TIMING, SERVER_TIMING, WAN_TIMING } from './memberlist/options.js';
 export type { MemberlistOptions, MemberlistTiming } from './memberlist/options.js';
 export type { SuspicionOutcome, SuspicionRecord } from './memberlist/suspicion.js';
 
@@ -48,21 +47,15 @@ export { StreamCodec } from './wire/stream-codec.js';
 export type { StreamCodecOptions, StreamDirection, StreamReader } from './wire/stream-codec.js';
 export type { WireDeps, WireOptions } from './wire/wire-options.js';
 export type { WireRejection, WireRejectionReason } from './wire/wire-rejection.js';
-export { decodePacketMessage, encodePacketMessage, encodeStreamMessage } from './wire/memberlist-codec.js';
 export type { NodeVersions, PacketMessage, StreamMessage } from './wire/memberlist-message.js';
-export { decodeSerfMessage, encodeSerfMessage } from './wire/serf-codec.js';
-export type { SerfMessage } from './wire/serf-message.js';
-export { decodeTags, encodeTags } from './wire/tags.js';
 
 export { Serf } from './serf/serf.js';
 export type { SerfJoinOptions, SerfJoinResult } from './serf/serf.js';
 export type { SerfDeps } from './serf/serf-parts.js';
 export type { MemberGuard } from './serf/serf-delegate.js';
-export { NOMAD_SERF_TIMING, SERF_TIMING } from './serf/options.js';
 export type { SerfOptions, SerfTiming } from './serf/options.js';
 export type { CoalesceTiming } from './serf/coalescer.js';
 export type { EventLoss, MemberEvent, MemberEventType, QueryEvent, SerfEvent, UserEvent } from './serf/serf-event.js';
-export { defaultQueryTimeoutMs } from './serf/queries.js';
 export type { QueryOptions } from './serf/queries.js';
 export type { Query, QueryAnswer, QuerySummary } from './serf/query-collector.js';
 export type { QueryFilter } from './wire/serf-message.js';
@@ -71,7 +64,6 @@ export {
   ROTATION_PHASES,
 } from './serf/key-queries.js';
 export type { KeyOperationOptions, PoolKeyReply, RotationOptions, RotationPhase } from './serf/key-queries.js';
-export { estimateRttMs } from './coordinate/coordinate.js';
 export type { Coordinate } from './coordinate/coordinate.js';
 export { FileSnapshotStore } from './snapshot/file-snapshot-store.js';
 export { MemorySnapshotStore } from './snapshot/memory-snapshot-store.js';

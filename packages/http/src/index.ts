@@ -5,7 +5,7 @@
 export { errorFactory } from './errors/error-table.js';
 export { TableErrorMapper } from './errors/error-mapper.js';
 export { shapes } from './openapi/shapes.js';
-export { CHOSEN_BY_HANDLER, defineContract, routesOf } from './routing/contracts.js';
+export { defineContract, routesOf } from './routing/contracts.js';
 export type { ChoosingHandler, RouteContracts, RouteHandlers } from './routing/contracts.js';
 export type {
   RouteContract,
@@ -15,20 +15,7 @@ export type {
   HttpRouteContribution,
   RoleRule,
 } from './routing/route.js';
-export {
-  AGENT_READ,
-  AGENT_WRITE,
-  MANAGEMENT,
-  NODE_READ,
-  NODE_WRITE,
-  OPERATOR_READ,
-  OPERATOR_WRITE,
-  anyOf,
-  checkedByHandler,
-  inNamespace,
-  namespaceOf,
-  requirementOf,
-} from './access/acl-rule.js';
+export { MANAGEMENT, checkedByHandler, inNamespace } from './access/acl-rule.js';
 export type {
   AclRule,
   RequestRequirement,
@@ -37,13 +24,11 @@ export type {
   RuleRequirement,
   TokenErrorStyle,
 } from './access/acl-rule.js';
-export { permissionsOf } from './access/route-permissions.js';
 export { apiError } from './errors/api-error.js';
 export type { HttpErrorMapper, HttpFailure } from './errors/error-mapper.js';
 export type { ErrorTable, ErrorFactory, ErrorRow, StatusError } from './errors/error-table.js';
 export type { ExpressContribution } from './hosting/express-host.js';
 export type { RequestHandler } from './hosting/request-handler.js';
-export type { ApiDocument } from './openapi/api-document.js';
 export type { OtherContent, ParameterDescription, RouteDescription } from './openapi/route-description.js';
 export type { ByteSink, Reply, ReplyHeaders, StreamWriter } from './reply/reply.js';
 export { bytes, chunks, empty, json, plainText, stream } from './reply/reply.js';
@@ -52,13 +37,7 @@ export type { CommonParameters } from './request/common-parameters.js';
 export { jsonBody } from './request/json-body.js';
 export type { PathParameters } from './request/path-parameters.js';
 export { Query } from './request/query.js';
-export {
-  ANY_SERVER,
-  AUTHORITATIVE,
-  LEADER_OF_REGION,
-  ONLY_LEADER_OF_REGION,
-  SERVER_OF_REGION,
-} from './routing/answered-by.js';
+export { ANY_SERVER, LEADER_OF_REGION } from './routing/answered-by.js';
 export type { AgentName, AnsweredBy } from './routing/answered-by.js';
 export type { Destination } from './routing/destination.js';
 export { defineRoute } from './routing/route.js';

@@ -1,5 +1,5 @@
-import { signedTokenInvalid } from '@steppe/acl';
-import { API_AUDIENCE } from '@steppe/domain';
+import { signedTokenInvalid } from '@steppe/acl/internal';
+import { API_AUDIENCE } from '@steppe/domain/internal';
 import { decodeJson, JSON_OBJECT } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage, type Secret } from '@steppe/values';

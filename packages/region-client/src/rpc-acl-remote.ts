@@ -1,4 +1,5 @@
-import { permissionDenied, serversUnreachable, type AclRemote, type WorkloadRights } from '@steppe/acl';
+import type { AclRemote, WorkloadRights } from '@steppe/acl';
+import { permissionDenied, serversUnreachable } from '@steppe/acl/internal';
 import {
   decodeAclPolicy,
   decodeAclRole,

@@ -38,7 +38,7 @@ export const REGION_ERRORS = {
 
 export type RegionErrorCode = keyof typeof REGION_ERRORS;
 
-export interface RegionErrorDetail {
+interface RegionErrorDetail {
   readonly code: RegionErrorCode;
 }
 

@@ -15,7 +15,6 @@ export type {
 } from './method/rpc-endpoint.js';
 
 export type { RpcAuthentication, RpcIdentity, RpcPeerIdentity } from './handshake/peer-identity.js';
-export { checkCertificateNames } from './handshake/peer-certificate.js';
 export { nodeKeyOf } from './handshake/node-proof.js';
 export type { NodeKeys } from './handshake/node-proof.js';
 export type { RpcSecurity, RpcTls } from './handshake/security.js';
@@ -39,5 +38,5 @@ export type { RpcCaller, RpcCallOptions, RpcStreamCallOptions } from './session/
 export type { RpcSessionOptions } from './options.js';
 
 export { MAX_MESSAGE_BYTES } from './wire/frame.js';
-export type { RefusalReason, RemoteErrorDetail, RpcError, RpcErrorCode, RpcErrorDetail } from './errors.js';
+export type { RefusalReason, RpcError, RpcErrorDetail } from './errors.js';
 export { RPC_METRICS } from './metrics.js';

@@ -43,9 +43,6 @@ export type { LifecycleDeps, LifecycleOptions } from './lifecycle/lifecycle.js';
 
 export { programFile } from './program/program-file.js';
 export type { ProgramLocation } from './program/program-file.js';
-export { jsonLine, jsonLines } from './program/json-lines.js';
-export { makePrivateFolder, SocketFolder } from './program/private-folder.js';
-export { isAlive, isSameProcess, processId, PROCESSES, statOf } from './program/process-id.js';
 export type { ProcessId } from './program/process-id.js';
 
 export { collectByKey, inOrder } from './contribution/collect.js';

@@ -2,7 +2,7 @@ import { goQuote, isSteppeError, SteppeError } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 
 /** Error codes of this package. */
-export type SchedulerErrorDetail =
+type SchedulerErrorDetail =
   /** The settings of the worker pool are out of range or name an unknown scheduler. */
   | { readonly code: 'SCHEDULER_CONFIG_INVALID'; readonly key: 'num_schedulers' | 'enabled_schedulers' }
   /** A placement rule has a bad name, or nothing to call. */

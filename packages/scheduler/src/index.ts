@@ -3,20 +3,16 @@
  * applier checks the resulting plans and commits them. State, network and leadership are provided through ports.
  * @packageDocumentation
  */
-export { EvalBroker, FAILED_QUEUE } from './broker/eval-broker.js';
+export { EvalBroker } from './broker/eval-broker.js';
 export type { BrokerStats, EvalBrokerDeps, EvalBrokerOptions } from './broker/eval-broker.js';
-export { BrokerEvalSource, SCHEDULER_VERSION } from './broker/broker-eval-source.js';
+export { BrokerEvalSource } from './broker/broker-eval-source.js';
 export type { VersionedDequeueOptions } from './broker/broker-eval-source.js';
 export type { Delivery, DequeueOptions, EvalSource } from './broker/eval-source.js';
 export { BlockedEvals } from './blocked/blocked-evals.js';
 export type { BlockedEvalsDeps, BlockedStats } from './blocked/blocked-evals.js';
 
-export { deploymentWrites } from './deployments/deployment-writes.js';
-
 export { PlanQueue } from './plan/plan-queue.js';
 export type { PendingPlan } from './plan/plan-queue.js';
-export { evaluatePlan } from './plan/evaluate-plan.js';
-export type { EvaluatedPlan } from './plan/evaluate-plan.js';
 export { PlanApplier } from './plan/plan-applier.js';
 export type { PlanApplierDeps, PlanStore } from './plan/plan-applier.js';
 export { PlanRejectionTracker } from './plan/plan-rejection-tracker.js';
@@ -25,17 +21,9 @@ export type {
   PlanRejectionTrackerDeps,
   PlanRejectionTrackerOptions,
 } from './plan/plan-rejection-tracker.js';
-export { newlyPlaced, planWrites } from './plan/plan-writes.js';
 
-export { ConditionCache, meets } from './feasibility/condition.js';
-export type { Condition } from './feasibility/condition.js';
-export { isNodeOf, isReady } from './placement/candidate-nodes.js';
 export type { PlacementCandidate, PlacementRule } from './rules/placement-rule.js';
-export { hasOpenWindow } from './reconcile/disconnect.js';
-export { isReplaceable } from './reconcile/reschedule.js';
 
-export { failedDeployment } from './deployments/deployment-failure.js';
-export { withHealth } from './deployments/deployment-health.js';
 export type {
   DecideDeployment,
   DeploymentChange,
@@ -44,22 +32,16 @@ export type {
 } from './deployments/deployment-store.js';
 export { DeploymentWatcher } from './deployments/deployment-watcher.js';
 export type { DeploymentWatcherDeps, DeploymentWatcherOptions } from './deployments/deployment-watcher.js';
-export { promotion } from './deployments/promotion.js';
-export { pausedOrResumed } from './deployments/running-deployment.js';
 
-export { awaitIndex } from './state/await-index.js';
 export type { AwaitIndexOptions } from './state/await-index.js';
 export type { CsiPlacement, CsiState, CsiUser, SchedulingState, VolumeState } from './state/scheduling-state.js';
-export { groupFinder, volumeConflicts } from './plan/volume-conflicts.js';
 
 export { BUILT_IN_SCHEDULERS, builtInScheduler } from './evaluation/built-in-scheduler.js';
 export type { BuiltInScheduler } from './evaluation/built-in-scheduler.js';
-export { desiredUpdates } from './evaluation/desired-updates.js';
-export type { PlannedChanges } from './evaluation/desired-updates.js';
 export { GenericScheduler } from './generic/generic-scheduler.js';
 export type { SchedulerDeps } from './generic/generic-scheduler.js';
 export { SystemScheduler } from './system/system-scheduler.js';
-export { CORE_JOBS, coreEvaluation, CoreScheduler, FORCE_GC } from './core/core-scheduler.js';
+export { CoreScheduler } from './core/core-scheduler.js';
 export type { CoreSchedulerDeps, CoreSchedulerOptions, CoreStore } from './core/core-scheduler.js';
 export type { CoreState } from './core/core-state.js';
 
@@ -74,12 +56,7 @@ export type { SchedulingLeaderDeps } from './leader/scheduling-leader.js';
 
 export type { DraftPlan, Planner, PlannerBackend, PlanOutcome } from './worker/planner.js';
 export type { SchedulerContribution } from './worker/scheduler-contribution.js';
-export { SchedulerWorker } from './worker/scheduler-worker.js';
-export type {
-  SchedulerWorkerDeps,
-  SchedulerWorkerOptions,
-  WorkloadStatus,
-} from './worker/scheduler-worker.js';
+export type { WorkloadStatus } from './worker/scheduler-worker.js';
 export type { WorkerStatus } from './pool/worker-loop.js';
 export { WorkerPoolImpl } from './worker/worker-pool.js';
 export type {
@@ -89,6 +66,3 @@ export type {
   WorkerPoolDeps,
   WorkerPoolOptions,
 } from './worker/worker-pool.js';
-export { planOutdated } from './errors.js';
-export type { SchedulerError, SchedulerErrorDetail } from './errors.js';
-export { SCHEDULER_METRICS } from './metrics.js';

@@ -4,4 +4,3 @@
  */
 export { savedConnection } from './connection/saved-connection.js';
 export type { SavedConnection } from './connection/saved-connection.js';
-export type { SetupErrorDetail } from './errors.js';

@@ -7,8 +7,6 @@ export type { TemplateOptions } from './template.js';
 export { renderWithData } from './render-with-data.js';
 export type { DataRenderOptions, Rendering } from './render-with-data.js';
 export type { MissingKey, RenderOptions } from './evaluation/evaluator.js';
-export { isTemplateError } from './syntax/template-error.js';
-export type { TemplateError, TemplateErrorDetail } from './syntax/template-error.js';
 export { isTaskFunction, taskFunctions } from './functions/task-functions.js';
 export type { TemplateContext } from './functions/template-context.js';
 export { parseEnvFile } from './env-file/parse-env-file.js';
@@ -18,7 +16,7 @@ export { requestName } from './data/request-name.js';
 export { bytesFromText, textFromBytes } from './values/bytes.js';
 export type { GoFunctions } from './values/go-function.js';
 export type { GoFunction, GoValue } from './values/go-value.js';
-export { goFunction, goVariadic } from './values/go-function.js';
+export { goFunction } from './values/go-function.js';
 export { fromJson } from './values/json-value.js';
 export type {
   DataAnswer,

@@ -1,4 +1,4 @@
-import { statOf } from '@steppe/runtime';
+import { statOf } from '@steppe/runtime/internal';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 /** A killed process can be stuck in the kernel, which must not hang the tests. */

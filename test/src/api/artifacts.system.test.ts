@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ArtifactsHook, DownloadProgram, Downloads, downloadSettings } from '@steppe/artifacts';
+import { ArtifactsHook, DownloadProgram, Downloads } from '@steppe/artifacts';
+import { downloadSettings } from '@steppe/artifacts/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, Logger } from '@steppe/runtime/di';
 import { eventually, MockServer } from '@steppe/testing';

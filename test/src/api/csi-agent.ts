@@ -2,7 +2,7 @@ import type { Node } from '@steppe/domain';
 import type { CsiCall, CsiMethod } from '@steppe/domain/csi/internal';
 import { CsiPluginCalls } from '@steppe/region/internal';
 import { Clock, provide } from '@steppe/runtime/di';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { StateStore } from '@steppe/state/di';
 import { jobSpec } from '@steppe/testing';
 import { ContainerModule } from 'inversify';

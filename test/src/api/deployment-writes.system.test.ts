@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, type Deployment, type GroupDeployment } from '@steppe/domain';
-import { DEPLOYMENTS } from '@steppe/state';
+import type { Deployment } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const WRITES = [

@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, type Acl } from '@steppe/acl';
+import { MANAGEMENT_ACL, type Acl } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken } from '@steppe/acl/internal';
 import { DefaultTokenResolver, TokenResolver } from '@steppe/acl/di';
-import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
+import type { AnyHttpRoute } from '@steppe/agent';
+import { permissionsOf } from '@steppe/http/internal';
 import { provide } from '@steppe/runtime/di';
 import { closedPort, eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';

@@ -1,6 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
-import { EVALUATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state';
+import { ALLOCATION_WIRE, DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { EVALUATIONS } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 let agent: SchedulingAgent;

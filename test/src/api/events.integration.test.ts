@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { openStream, type OpenStream } from './open-stream.js';
 import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE } from '@steppe/domain';
-import { NODES } from '@steppe/state';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
+import { NODES } from '@steppe/state/internal';
 import {
   nodeOf,
   SAMPLE_TASK,

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain';
-import { DEPLOYMENTS } from '@steppe/state';
+import { DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { jobSpec } from '@steppe/testing';
 import { SAMPLE_GROUP, SAMPLE_TASK, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 

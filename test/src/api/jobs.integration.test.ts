@@ -1,6 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEFAULT_SCHEDULER_CONFIGURATION, JOB_WIRE, type JobDiff } from '@steppe/domain';
-import { JOB_VERSIONS, JOBS, SCHEDULER_CONFIGURATION } from '@steppe/state';
+import { JOB_WIRE, type JobDiff } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { JOB_VERSIONS, JOBS } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import {
   SAMPLE_GROUP,
   SAMPLE_TASK,

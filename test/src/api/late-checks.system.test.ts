@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { defineRoute, empty, json, plainText, stream, type ApiRequest, type Reply } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
-import { ACL_POLICIES, ACL_TOKENS } from '@steppe/state';
+import { ACL_POLICIES, ACL_TOKENS } from '@steppe/state/internal';
 import { ContainerModule } from 'inversify';
 import { once } from 'node:events';
 import { WebSocket } from 'ws';

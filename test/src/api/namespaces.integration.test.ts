@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { EVALUATIONS, JOBS, NODES } from '@steppe/state';
+import { EVALUATIONS, JOBS } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import {
   nodeOf,
   SAMPLE_GROUP,

@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { contractsModule, EventSource, SearchContext } from '@steppe/agent/di';
 import { defineContract, errorFactory, json, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
-import { tableEvents } from '@steppe/region';
+import { tableEvents } from '@steppe/region/internal';
 import { defineResource } from '@steppe/region-api';
 import { provide } from '@steppe/runtime/di';
 import { defineTable } from '@steppe/state';

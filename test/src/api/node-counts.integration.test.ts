@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, type Node } from '@steppe/domain';
-import { UNHEARD_DESCRIPTION } from '@steppe/domain/internal';
-import { DEPLOYMENTS, NODES } from '@steppe/state';
+import type { Node } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, UNHEARD_DESCRIPTION } from '@steppe/domain/internal';
+import { DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';
 
 const driver = (detected: boolean): Partial<Node> => ({

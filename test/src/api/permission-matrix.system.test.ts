@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { closedPort, eventually } from '@steppe/testing';
 import { allows, compileAcl, parsePolicy, type AclCheck } from '@steppe/acl';
-import { Query, requirementOf, type AnyHttpRoute, type Requirement } from '@steppe/agent';
+import { Query, type AnyHttpRoute, type Requirement } from '@steppe/agent';
+import { requirementOf } from '@steppe/http/internal';
 import { secretOf, startDevAgent, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 import { isOpen } from './open-routes.js';
 

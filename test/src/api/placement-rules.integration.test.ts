@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { PlacementRule } from '@steppe/extension';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { sampleJob, nodeOf, startSchedulingAgent, uuidOf } from './scheduling-agent.js';

@@ -1,9 +1,9 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { Clock } from '@steppe/runtime/di';
 import type { SchedulerContribution } from '@steppe/scheduler';
 import { ServiceScheduler } from '@steppe/scheduler/di';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { ContainerModule } from 'inversify';
 import { ObservedClock } from '../kit/observed-clock.js';

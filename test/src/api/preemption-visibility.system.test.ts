@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
+import { EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { secretOf } from '../kit/test-agent.js';
 import {

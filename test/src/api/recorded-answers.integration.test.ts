@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
-import { DEPLOYMENTS } from '@steppe/state';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { readTimeline, type RecordedStep } from '../timelines/recorded-timeline.js';
 import { startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { RPC_HOLD_MS } from '@steppe/region';
+import { RPC_HOLD_MS } from '@steppe/region/internal';
 import { closedPort, eventually } from '@steppe/testing';
 import type { Layer } from '@steppe/config';
 import { ObservedClock } from '../kit/observed-clock.js';

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { ALLOCATIONS, BUILT_IN_TABLES, NODES } from '@steppe/state';
+import { BUILT_IN_TABLES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { startRpcFixture, type RpcFixture } from './rpc-fixture.js';
 import { REFUSED_SAMPLES, rpcSamples } from './rpc-samples.js';

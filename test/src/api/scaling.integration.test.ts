@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
-import { DEPLOYMENTS } from '@steppe/state';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { SAMPLE_GROUP, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 interface Policy {

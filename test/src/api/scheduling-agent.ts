@@ -1,6 +1,8 @@
 import type { Layer } from '@steppe/config';
-import { ALLOCATION_WIRE, EVALUATION_WIRE, type Allocation, type Evaluation, type Node } from '@steppe/domain';
-import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS, type StateStore, type Unindexed } from '@steppe/state';
+import type { Allocation, Evaluation, Node } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
+import { EVALUATIONS, JOB_VERSIONS, JOBS, type StateStore, type Unindexed } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { groupSpec, jobSpec, taskSpec } from '@steppe/testing';
 import { startServerAgent, type TestAgent, type TestAgentOptions } from '../kit/test-agent.js';
 

@@ -1,6 +1,13 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, DYNAMIC_VOLUME_WIRE, SCALING_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
-import { DEPLOYMENTS, HOST_VOLUMES, NODES, SCALING_POLICIES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
+import { DEPLOYMENT_WIRE, DYNAMIC_VOLUME_WIRE, SCALING_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain/internal';
+import {
+  DEPLOYMENTS,
+  HOST_VOLUMES,
+  NODES,
+  SCALING_POLICIES,
+  SERVICE_INSTANCES,
+  SERVICES,
+} from '@steppe/state/internal';
 import { nodeOf, sampleJob, startSchedulingAgent, uuidOf, type SchedulingAgent } from './scheduling-agent.js';
 
 const TOKENS = {

@@ -1,8 +1,7 @@
 import { afterAll, beforeAll, expect, jest, test } from '@jest/globals';
 import { createCertificateRequest, createKey } from '@steppe/certificates';
 import { caPin, formatJoinToken, namesIn, parseJoinToken } from '@steppe/certificates/internal';
-import { NODES } from '@steppe/state';
-import { JOIN_TOKENS } from '@steppe/state/internal';
+import { JOIN_TOKENS, NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';

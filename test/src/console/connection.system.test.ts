@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateStore } from '@steppe/state';
+import { JOB_VERSIONS, JOBS, type StateStore } from '@steppe/state';
+import { jobKey, jobVersionKey } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

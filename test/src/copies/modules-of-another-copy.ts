@@ -5,7 +5,7 @@ import { HttpRouteContribution } from '@steppe/agent/di';
 import { defaultAgentConfig, resolveAddresses, withSettings } from '@steppe/config';
 import { encodeJson, JsonSnapshot, Secret } from '@steppe/values';
 import { LogSink } from '@steppe/log-stream/di';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { StateStore } from '@steppe/state/di';
 import type { ServerAgentOptions } from '@steppe/server';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import type * as Api from '@steppe/api';
+import type * as ApiInternal from '@steppe/api/internal';
 import type * as Apps from '@steppe/apps';
 import { SeededRandom } from '@steppe/runtime/simulation';
 import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
@@ -14,7 +15,8 @@ import { AppModel } from './app-model.js';
 const load = (runInThisContext('process') as NodeJS.Process)
   .getBuiltinModule('node:module')
   .createRequire(import.meta.url);
-const { ApiClient, fetchTransport } = load('@steppe/api') as typeof Api;
+const { ApiClient } = load('@steppe/api') as typeof Api;
+const { fetchTransport } = load('@steppe/api/internal') as typeof ApiInternal;
 const { applyPlan, buildApp, planChange, readApp } = load('@steppe/apps') as typeof Apps;
 type Change = Apps.Change;
 

@@ -1,4 +1,5 @@
-import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
+import type { AnyHttpRoute } from '@steppe/agent';
+import { permissionsOf } from '@steppe/http/internal';
 import { answeredBy, methodsOf } from './permissions.js';
 
 /** The parts of a schema that the tables show. */

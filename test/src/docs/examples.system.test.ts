@@ -1,5 +1,6 @@
 import { describe, expect, jest, test } from '@jest/globals';
-import { canonicalJob, JOB_WIRE, jobProblems, parseJobHcl, sameSpecification } from '@steppe/domain';
+import { canonicalJob, JOB_WIRE, jobProblems, parseJobHcl } from '@steppe/domain';
+import { sameSpecification } from '@steppe/domain/internal';
 import { eventually, freePort, ownLoopbackHost } from '@steppe/testing';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

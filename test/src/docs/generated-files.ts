@@ -1,4 +1,4 @@
-import { apiDocument } from '@steppe/agent';
+import { apiDocument } from '@steppe/agent-core/internal';
 import { createServerAgent } from '@steppe/server';
 import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';

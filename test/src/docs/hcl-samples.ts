@@ -1,5 +1,5 @@
 import { parsePolicy } from '@steppe/acl';
-import { readSources } from '@steppe/config';
+import { readSources } from '@steppe/config/internal';
 import { canonicalJob, jobProblems, parseJobHcl } from '@steppe/domain';
 import { parseBody, parseHcl1, SourceText } from '@steppe/hcl';
 

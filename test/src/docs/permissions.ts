@@ -1,4 +1,5 @@
-import { permissionsOf, type AnyHttpRoute } from '@steppe/agent';
+import type { AnyHttpRoute } from '@steppe/agent';
+import { permissionsOf } from '@steppe/http/internal';
 
 export const methodsOf = ({ methods }: AnyHttpRoute): string => (methods === 'any' ? 'any' : methods.join(', '));
 

@@ -1,6 +1,6 @@
 // @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { RPC_HOLD_MS } from '@steppe/region';
+import { RPC_HOLD_MS } from '@steppe/region/internal';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, jobSpec, skipUnless } from '@steppe/testing';
 import { failDeployment } from '../extensions/failed-deployment.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { eventually, ownLoopbackHost, skipUnless, type ContainerEngine } from '@steppe/testing';
 import { execFile } from 'node:child_process';
 import { chmodSync, existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';

@@ -1,7 +1,8 @@
 import { expect } from '@jest/globals';
 import type { RunningTask, TaskStart } from '@steppe/client';
 import { recordsDirectory } from '@steppe/client/files';
-import { dockerDriver, type ContainerDriver } from '@steppe/containers';
+import type { ContainerDriver } from '@steppe/containers';
+import { dockerDriver } from '@steppe/containers/internal';
 import { TASK_RESOURCES_WIRE } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { eventually, RecordingLogger, type ContainerEngine } from '@steppe/testing';

@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { DRIVER_CONFORMANCE } from '@steppe/client/testing';
-import { dockerDriver } from '@steppe/containers';
+import { dockerDriver } from '@steppe/containers/internal';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { createTempDirectory, eventually, ownLoopbackHost, type ContainerEngine } from '@steppe/testing';
 import { spawnSync } from 'node:child_process';

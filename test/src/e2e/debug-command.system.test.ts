@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { encodeFrame } from '@steppe/log-stream';
+import { encodeFrame } from '@steppe/log-stream/internal';
 import { decodePprof } from '@steppe/profiling';
 import { createTempDirectory, MockServer, Program } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';

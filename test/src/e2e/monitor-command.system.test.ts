@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
-import { encodeFrame } from '@steppe/log-stream';
+import { encodeFrame } from '@steppe/log-stream/internal';
 import type { Logger as LoggerType } from '@steppe/runtime';
 import { Logger } from '@steppe/runtime/di';
 import { closedPort, createTempDirectory, eventually, MockServer, TcpProxy } from '@steppe/testing';

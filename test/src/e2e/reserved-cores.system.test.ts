@@ -1,6 +1,6 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
-import { coresText } from '@steppe/domain';
+import { coresText } from '@steppe/domain/internal';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { eventually, MockServer } from '@steppe/testing';
 import { steppe } from '../kit/programs.js';
 

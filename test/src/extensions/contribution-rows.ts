@@ -9,7 +9,8 @@ import { ReverseRpcContribution, RpcContribution } from '@steppe/rpc/di';
 import { MetricSink, MetricSource, Startable } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
 import { ServiceFollower } from '@steppe/services/di';
-import { defineTable, NODES } from '@steppe/state';
+import { defineTable } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { StateTable } from '@steppe/state/di';
 
 /** A contribution point, with what an extension in plain JavaScript can get right and wrong. */

@@ -2,7 +2,8 @@ import { afterAll, beforeAll, beforeEach, describe, expect, test } from '@jest/g
 import { apiError, chunks, json, stream } from '@steppe/agent';
 import { ExpressContribution, HealthCheck, HttpRouteContribution } from '@steppe/agent/di';
 import { devAgentConfig } from '@steppe/config';
-import { AGENT_READ, checkedByHandler } from '@steppe/http';
+import { checkedByHandler } from '@steppe/http';
+import { AGENT_READ } from '@steppe/http/internal';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import type { Express } from 'express';
 import { ContainerModule } from 'inversify';

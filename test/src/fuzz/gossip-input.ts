@@ -1,13 +1,8 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import {
-  encodePacketMessage,
-  encodeSerfMessage,
-  encodeStreamMessage,
-  encodeTags,
   LAN_TIMING,
   LocalKeyring,
-  NOMAD_VERSIONS,
   PacketCodec,
   Serf,
   StreamCodec,
@@ -17,6 +12,13 @@ import {
   type Transport,
   type TransportHandlers,
 } from '@steppe/gossip';
+import {
+  encodePacketMessage,
+  encodeSerfMessage,
+  encodeStreamMessage,
+  encodeTags,
+  NOMAD_VERSIONS,
+} from '@steppe/gossip/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 

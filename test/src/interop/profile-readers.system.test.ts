@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { decodePprof, flameGraphPage } from '@steppe/profiling';
+import { decodePprof } from '@steppe/profiling';
+import { flameGraphPage } from '@steppe/profiling/internal';
 import { createTempDirectory } from '@steppe/testing';
 import { execFile } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 // @needs real-time
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { encodePacketMessage, LocalKeyring, NOMAD_VERSIONS, PacketCodec, type PacketMessage } from '@steppe/gossip';
+import { LocalKeyring, PacketCodec, type PacketMessage } from '@steppe/gossip';
+import { encodePacketMessage, NOMAD_VERSIONS } from '@steppe/gossip/internal';
 import { eventually, ownLoopbackHost, SeededRandom, SerfAgent } from '@steppe/testing';
 import { allSee, alive, Started } from './pool.js';
 import { RawPeer } from './raw-peer.js';

@@ -1,10 +1,5 @@
-import {
-  encodePacketMessage,
-  PacketCodec,
-  type GossipAddress,
-  type PacketMessage,
-  type WireRejection,
-} from '@steppe/gossip';
+import { PacketCodec, type GossipAddress, type PacketMessage, type WireRejection } from '@steppe/gossip';
+import { encodePacketMessage } from '@steppe/gossip/internal';
 import { createSocket, type Socket } from 'node:dgram';
 import { eventually, GOSSIP_PORT, ownLoopbackHost } from '@steppe/testing';
 

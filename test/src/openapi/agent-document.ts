@@ -1,4 +1,4 @@
-import { apiDocument } from '@steppe/agent';
+import { apiDocument } from '@steppe/agent-core/internal';
 import { createServerAgent } from '@steppe/server';
 
 /** What an agent serves as `/v1/openapi.json`. Composing an agent is enough to learn its routes. */

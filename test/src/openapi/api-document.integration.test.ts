@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { Validator } from '@seriousme/openapi-schema-validator';
-import { apiDocument } from '@steppe/agent';
+import { apiDocument } from '@steppe/agent-core/internal';
 import { startDevAgent, type TestAgent } from '../kit/test-agent.js';
 
 let agent: TestAgent;

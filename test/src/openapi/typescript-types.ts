@@ -1,4 +1,4 @@
-import type { ApiDocument } from '@steppe/agent';
+import type { ApiDocument } from '@steppe/http/internal';
 
 /** A schema, with what matters for types. */
 interface Schema {

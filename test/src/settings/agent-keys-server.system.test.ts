@@ -1,6 +1,7 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, EVALUATION_WIRE } from '@steppe/domain';
-import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { DEPLOYMENT_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
+import { EVALUATIONS } from '@steppe/state';
+import { DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { existsSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

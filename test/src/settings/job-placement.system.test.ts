@@ -1,7 +1,8 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { DYNAMIC_VOLUME_WIRE, type Node } from '@steppe/domain';
-import { LeaderSchedulingClient } from '@steppe/region';
-import { HOST_VOLUMES, NODES } from '@steppe/state';
+import type { Node } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain/internal';
+import { LeaderSchedulingClient } from '@steppe/region/internal';
+import { HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
 import { block, JobApi, jobFile, type JobParts } from './job-api.js';
 

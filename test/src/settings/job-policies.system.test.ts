@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { eventually } from '@steppe/testing';
 import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
 import { block, JobApi, jobFile, type Alloc, type Evaluation, type JobParts } from './job-api.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { nodeOf, startSchedulingAgent, uuidOf, type SchedulingAgent } from '../api/scheduling-agent.js';
 import { finished, steppe } from '../kit/programs.js';
 import { block, JobApi, jobFile, type Evaluation, type JobParts } from './job-api.js';

@@ -1,15 +1,6 @@
 import { jest } from '@jest/globals';
-import {
-  ExecDriver,
-  execOptions,
-  NodeDriver,
-  RawExecDriver,
-  rawExecOptions,
-  TaskCgroups,
-  type TaskDriver,
-  type TaskStart,
-} from '@steppe/client';
-import { JavaDriver, javaOptions, nodeDriverOptions } from '@steppe/client/internal';
+import { ExecDriver, NodeDriver, RawExecDriver, TaskCgroups, type TaskDriver, type TaskStart } from '@steppe/client';
+import { execOptions, JavaDriver, javaOptions, nodeDriverOptions, rawExecOptions } from '@steppe/client/internal';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { podmanDriver } from '../../../packages/containers/src/podman/podman-driver.js';
 import { readPodmanTaskSettings } from '../../../packages/containers/src/podman/podman-task-settings.js';

@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, describe, expect, jest, test } from '@jest/globals';
-import { mountedFileSystems } from '@steppe/client';
+import { mountedFileSystems } from '@steppe/client/internal';
 import { listStuckMounts } from '@steppe/runtime/internal';
 import { eventually, jobSpec, listProcesses, programOnPath, signalAll, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';

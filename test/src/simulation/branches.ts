@@ -1,16 +1,16 @@
 import type { Allocation, Deployment, Evaluation, Node } from '@steppe/domain';
 import { RESTART_NOTICE } from '@steppe/domain/internal';
+import { EVALUATIONS, JOBS, type Mutation, type StateSnapshot } from '@steppe/state';
 import {
   ALLOCATIONS,
+  CSI_ATTACHMENTS,
+  CSI_VOLUMES,
   DEPLOYMENTS,
-  EVALUATIONS,
-  JOBS,
   NODES,
+  RESTART_SLOTS,
   VOLUME_CLAIMS,
-  type Mutation,
-  type StateSnapshot,
-} from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, RESTART_SLOTS, type CsiAttachmentRow } from '@steppe/state/internal';
+  type CsiAttachmentRow,
+} from '@steppe/state/internal';
 import { awaitsPromotion, isCanary, jobIn } from './rows.js';
 
 type Signs<Row> = readonly (readonly [branch: string, shows: (row: Row, state: StateSnapshot) => boolean])[];

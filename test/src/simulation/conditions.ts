@@ -1,5 +1,6 @@
 // The constraints and affinities that jobs choose from, each with its meaning by the manual.
-import type { Constraint, Node } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import type { Constraint } from '@steppe/domain/internal';
 
 interface Condition extends Pick<Constraint, 'left' | 'operand' | 'right'> {
   readonly holds: (node: Node) => boolean;

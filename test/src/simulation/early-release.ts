@@ -1,4 +1,5 @@
-import { PERIODIC_LAUNCHES, SCALING_POLICIES, VOLUME_CLAIMS, type StateImage } from '@steppe/state';
+import type { StateImage } from '@steppe/state';
+import { PERIODIC_LAUNCHES, SCALING_POLICIES, VOLUME_CLAIMS } from '@steppe/state/internal';
 
 /** The state as an early release has stored it: without schedules, scaling policies, and names in sticky claims. */
 export function asEarlyRelease({ index, tables }: StateImage): StateImage {

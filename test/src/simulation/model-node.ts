@@ -4,7 +4,7 @@ import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
 import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
 import { CsiAttachments, RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
-import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';
 import { ModelMounts } from './csi/model-mounts.js';
 import { CSI_LABEL } from './csi/volume-uses.js';

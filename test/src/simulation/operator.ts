@@ -1,19 +1,17 @@
 import { NAMESPACE_WIRE, type SchedulerConfiguration } from '@steppe/domain';
+import { Deployments, JobRegistry, NodeAvailability } from '@steppe/region';
 import {
   AllocationStops,
   decodeVolume,
-  Deployments,
   ForcedGc,
   HostVolumes,
   JobDispatches,
-  JobRegistry,
   Namespaces,
-  NodeAvailability,
+  NodeOperations,
   PeriodicJobs,
   SchedulerSettings,
-} from '@steppe/region';
-import { NodeOperations } from '@steppe/region/internal';
-import { DEPLOYMENTS } from '@steppe/state';
+} from '@steppe/region/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { breakDisk, createVolume, loseDisk, startDeletion } from './csi/volume-steps.js';
 import { asEarlyRelease } from './early-release.js';

@@ -4,19 +4,15 @@ import { silentLogger, sleep, type LogFields, type Clock, type Logger } from '@s
 import { SeededRandom } from '@steppe/runtime/simulation';
 import type { PlannerBackend } from '@steppe/scheduler';
 import {
-  ALLOCATIONS,
   EngineStateStore,
   EVALUATIONS,
-  imageOf,
-  imagePieces,
-  NODES,
   type Commit,
   type Mutation,
   type StateImage,
   type StateSnapshot,
 } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces, NODES, REGION_IDENTITY } from '@steppe/state/internal';
 import { DefaultLeadership } from '@steppe/state/di';
-import { REGION_IDENTITY } from '@steppe/state/internal';
 import { StorageSystem } from './csi/storage-system.js';
 import type { ModelNode } from './model-node.js';
 import type { ModelTask } from './model-task.js';

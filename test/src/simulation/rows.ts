@@ -1,22 +1,17 @@
 // Plain readings of the state. The promises use these instead of the scheduler's predicates, which they are to judge.
-import {
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  type Allocation,
-  type Deployment,
-  type Job,
-  type Node,
-  type SchedulerConfiguration,
-  type TaskGroup,
-} from '@steppe/domain';
-import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion, readJob } from '@steppe/region';
+import type { Allocation, Deployment, Job, Node, SchedulerConfiguration, TaskGroup } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { readJob } from '@steppe/region';
+import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion } from '@steppe/region/internal';
+import { JOBS, type StateReader } from '@steppe/state';
 import {
   ALLOCATIONS,
-  JOBS,
+  CSI_VOLUMES,
+  csiVolumeKey,
   SCHEDULER_CONFIGURATION,
   SCHEDULER_CONFIGURATION_KEY,
-  type StateReader,
-} from '@steppe/state';
-import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
+  type CsiVolumeRow,
+} from '@steppe/state/internal';
 
 /** The ID and the namespace of the ingress. */
 export const INGRESS = 'steppe-ingress';

@@ -3,24 +3,19 @@ import { defaultAgentConfig } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import type { CsiCall, CsiResult } from '@steppe/domain/csi/internal';
 import { Membership } from '@steppe/gossip/di';
-import {
-  DeploymentService,
-  LeaderSchedulingClient,
-  NodeDrainer,
-  NodeRegistry,
-  PeriodicLauncher,
-  SchedulerSettings,
-  SchedulerThreads,
-  SchedulingService,
-  type SchedulerThreadPort,
-} from '@steppe/region';
+import { NodeRegistry, SchedulerThreads, SchedulingService, type SchedulerThreadPort } from '@steppe/region';
 import {
   CsiAttachments,
   CsiPluginCalls,
+  DeploymentService,
   EvaluationRouter,
+  LeaderSchedulingClient,
   loadCsiOperations,
+  NodeDrainer,
+  PeriodicLauncher,
   RegionLineage,
   RestartSlots,
+  SchedulerSettings,
   WaitRepair,
 } from '@steppe/region/internal';
 import { RpcClient } from '@steppe/rpc/di';

@@ -1,10 +1,10 @@
 import type { Allocation, Plan } from '@steppe/domain';
 import { SAFEGUARDS_WIRE } from '@steppe/domain/internal';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { jobVersions, SchedulerSettings } from '@steppe/region';
+import { jobVersions, SchedulerSettings } from '@steppe/region/internal';
 import type { LogFields, Timer } from '@steppe/runtime';
-import { ALLOCATIONS, EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import { EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_VOLUMES } from '@steppe/state/internal';
 import {
   branchesOf,
   CLAIM_JUDGED,

@@ -1,6 +1,6 @@
 import type { Allocation, Deployment } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Mutation, type StateSnapshot } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
+import { EVALUATIONS, JOBS, type Mutation, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isCanary, label } from './rows.js';
 
 /** The effect of a mutation, in one line; `undefined` if it is of no interest. */

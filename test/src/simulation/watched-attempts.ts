@@ -1,6 +1,7 @@
 import type { Allocation } from '@steppe/domain';
 import { UnwrittenPlans, type AttemptRequest, type Decided, type TentativeAttempt } from '@steppe/scheduler/internal';
-import { ALLOCATIONS, StateSnapshot, type RowIndexes, type Table } from '@steppe/state';
+import { StateSnapshot, type RowIndexes, type Table } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 
 /** What the scheduler was shown for an attempt at a small plan. */
 export interface Sight {

@@ -1,7 +1,4 @@
 import {
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  DEPLOYMENT_WIRE,
-  encodeAllocation,
   fillJob,
   JOB_WIRE,
   readJobDocument,
@@ -9,20 +6,19 @@ import {
   type Job,
   type JobKey,
 } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, DEPLOYMENT_WIRE, encodeAllocation } from '@steppe/domain/internal';
+import { Deployments, JobRegistry, readJob } from '@steppe/region';
 import {
   AllocationStops,
   allocationsOfJob,
-  Deployments,
   JobDispatches,
   PeriodicJobs,
-  JobRegistry,
   jobSummary,
   jobVersions,
-  readJob,
   SchedulerSettings,
-} from '@steppe/region';
+} from '@steppe/region/internal';
 import type { RegionFixture } from '@steppe/region/testing';
-import { DEPLOYMENTS, jobKey } from '@steppe/state';
+import { DEPLOYMENTS, jobKey } from '@steppe/state/internal';
 import { SteppeError } from '@steppe/values';
 import type { JobReads } from './visible-state.js';
 import { stringOrEmpty } from './write-kinds.js';

@@ -1,8 +1,9 @@
 import type { AllocLink } from '@steppe/client';
 import { SimulatedNode } from '@steppe/client/testing';
-import { NodeAllocations, PeriodicJobs, PeriodicLauncher, StateEvents } from '@steppe/region';
+import { NodeAllocations } from '@steppe/region';
+import { PeriodicJobs, PeriodicLauncher, StateEvents } from '@steppe/region/internal';
 import { NODE_SECRET, RegionFixture } from '@steppe/region/testing';
-import { AllocHealth } from '@steppe/services';
+import { AllocHealth } from '@steppe/services/internal';
 import { isSteppeError } from '@steppe/values';
 import { MockDriver } from './mock-driver.js';
 import { RegionApi, SETTINGS } from './region-api.js';

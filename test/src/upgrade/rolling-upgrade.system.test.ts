@@ -1,7 +1,7 @@
 // @needs real-time
 // @needs registry
 import { afterAll, expect, test } from '@jest/globals';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { eventually, ownLoopbackHost, programOnPath } from '@steppe/testing';
 import { describeWith } from '../interop/describe-with-program.js';
 import { ApiClient } from '../kit/api-client.js';

@@ -1,5 +1,5 @@
 import { createCa } from '@steppe/certificates';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { deferCleanup, eventually, killProcessesIn, writeFiles } from '@steppe/testing';
 import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, rmSync } from 'node:fs';

@@ -1,5 +1,6 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { isAlive, silentLogger } from '@steppe/runtime';
+import { silentLogger } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { LmdbEngine, type Mutation, type StateImage } from '@steppe/state';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';

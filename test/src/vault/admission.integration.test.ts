@@ -1,5 +1,5 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { eventually, jobSpec } from '@steppe/testing';
 import { nodeOf, uuidOf } from '../api/scheduling-agent.js';
 import { Cluster } from '../kit/cluster.js';

@@ -92,14 +92,12 @@ test('a source file invalidates the suites that depend on its package, and no ot
   expect(suites).not.toContain('@steppe/values#test:unit');
 });
 
-test.each([
-  'docs/reference/differences.json',
-  'tooling/layers.json',
-  'test/gate.json',
-  'examples/shop/start.mjs',
-])('%s invalidates the suites that test from outside', (path) => {
-  expect(invalidatedBy(path)).toEqual(expect.arrayContaining(FROM_OUTSIDE));
-});
+test.each(['docs/reference/differences.json', 'tooling/layers.json', 'test/gate.json', 'examples/shop/start.mjs'])(
+  '%s invalidates the suites that test from outside',
+  (path) => {
+    expect(invalidatedBy(path)).toEqual(expect.arrayContaining(FROM_OUTSIDE));
+  },
+);
 
 test('pages invalidate only the tests of the docs', () => {
   const everything = () => dryRun([...SUITES, 'checks']);

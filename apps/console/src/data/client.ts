@@ -1,4 +1,5 @@
-import { ApiClient, ConnectionFailed, fetchTransport, type ApiRequest, type ApiResponse } from '@steppe/api';
+import { ApiClient, ConnectionFailed, type ApiRequest, type ApiResponse } from '@steppe/api';
+import { fetchTransport } from '@steppe/api/internal';
 import { StaleReads } from './outage/stale-reads.js';
 import { region } from './region.js';
 import { token } from './session.js';

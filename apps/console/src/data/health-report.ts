@@ -1,4 +1,4 @@
-import { reportIn } from '@steppe/api';
+import { reportIn } from '@steppe/api/internal';
 
 /** The agent's health has one of the first two fields, autopilot's has the third. */
 const FIELDS = ['server', 'client', 'Healthy'];

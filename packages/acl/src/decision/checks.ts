@@ -65,7 +65,6 @@ const PLAIN_CHECKS = {
 } as const;
 
 export type PlainCheckName = keyof typeof PLAIN_CHECKS;
-export type CheckName = AclCheck['check'];
 
 const isPlainName = (name: string): name is PlainCheckName => Object.hasOwn(PLAIN_CHECKS, name);
 

@@ -1,4 +1,5 @@
-import { syntaxError as hclSyntaxError, type Hcl1Entry, type Hcl1Value, type Position } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
+import { syntaxError as hclSyntaxError } from '@steppe/hcl/internal';
 import { isNamed, type PolicyDocument } from './policy-document.js';
 import type {
   CapabilityRule,

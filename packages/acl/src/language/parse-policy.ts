@@ -1,5 +1,6 @@
 import { compareBytes, isSteppeError, type SteppeError } from '@steppe/values';
-import type { Hcl1Entry, Hcl1SyntaxDetail } from '@steppe/hcl';
+import type { Hcl1Entry } from '@steppe/hcl';
+import type { Hcl1SyntaxDetail } from '@steppe/hcl/internal';
 import { policyInvalid } from '../errors.js';
 import { checkRules } from './check-rules.js';
 import { decodePolicy, type WrittenRules } from './decode-policy.js';

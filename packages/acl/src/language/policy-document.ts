@@ -1,4 +1,5 @@
-import { isJsonDocument, parseHcl1, type Hcl1Entry, type Hcl1Object, type Hcl1Value } from '@steppe/hcl';
+import { parseHcl1, type Hcl1Entry, type Hcl1Object, type Hcl1Value } from '@steppe/hcl';
+import { isJsonDocument } from '@steppe/hcl/internal';
 
 /** Kinds of rules that have a label. */
 export const LABELLED_KINDS = ['namespace', 'node_pool', 'host_volume'] as const;

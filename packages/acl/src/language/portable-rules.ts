@@ -1,4 +1,4 @@
-import { isJsonDocument } from '@steppe/hcl';
+import { isJsonDocument } from '@steppe/hcl/internal';
 import { hasBuiltInRules, parsePolicy } from './parse-policy.js';
 import type { AclResource } from './resource.js';
 

@@ -4,12 +4,11 @@ import {
   decodeAclRole,
   decodeAclToken,
   encodeAclPolicy,
-  isSameDigest,
-  secretDigest,
   type AclPolicy,
   type AclRole,
   type AclToken,
 } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import { parsePolicy } from '../language/parse-policy.js';
 import { encodeRules } from '../language/rules-json.js';
 import { bootstrapToken, parseResetIndex } from './bootstrap.js';

@@ -8,7 +8,7 @@ import { hashPolicy } from './content-hash.js';
 import { isTooLong, OBJECT_NAME, problemList } from './problems.js';
 
 /** Lists every problem of a policy that is to be written. @param resources - those that extensions add */
-export function policyProblems(
+function policyProblems(
   { name, rules, description, jobAcl }: AclPolicy,
   resources: readonly AclResource[] = [],
 ): readonly string[] {

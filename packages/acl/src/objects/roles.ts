@@ -19,7 +19,7 @@ export interface PreparedRole {
 }
 
 /** Lists every problem of a role that is to be written. */
-export function roleProblems({ name, description, policies }: AclRole): readonly string[] {
+function roleProblems({ name, description, policies }: AclRole): readonly string[] {
   const problems: string[] = [];
   if (!OBJECT_NAME.test(name)) problems.push(`invalid name '${name}'`);
   if (isTooLong(description)) problems.push('description longer than 256');

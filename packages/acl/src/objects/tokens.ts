@@ -1,5 +1,6 @@
 import { isUuid, type AclRole, type AclToken, type RoleLink } from '@steppe/domain';
-import { formatGoDuration, Secret, ZERO_TIME_NS } from '@steppe/values';
+import { formatGoDuration, Secret } from '@steppe/values';
+import { ZERO_TIME_NS } from '@steppe/values/internal';
 import { requestInvalid } from '../errors.js';
 import { hashToken } from './content-hash.js';
 import { isTooLong, problemList } from './problems.js';

@@ -1,5 +1,6 @@
 import type { AclToken } from '@steppe/domain';
-import { Secret, ZERO_TIME_NS } from '@steppe/values';
+import { Secret } from '@steppe/values';
+import { ZERO_TIME_NS } from '@steppe/values/internal';
 import type { Acl } from '../decision/acl.js';
 import { DISABLED_ACL } from '../decision/special-acls.js';
 import type { WorkloadIdentity } from './workload-identity.js';

@@ -1,4 +1,5 @@
-import { isUuid, secretDigest, type AclPolicy, type AclRole, type AclToken } from '@steppe/domain';
+import { isUuid, type AclPolicy, type AclRole, type AclToken } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';

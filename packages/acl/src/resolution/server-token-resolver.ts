@@ -1,4 +1,5 @@
-import { isSameDigest, isUuid, secretDigest, type AclPolicy, type AclToken } from '@steppe/domain';
+import { isUuid, type AclPolicy, type AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { Acl } from '../decision/acl.js';
 import { clientAcl, MANAGEMENT_ACL } from '../decision/special-acls.js';

@@ -1,4 +1,4 @@
-import { secretDigest } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import { Secret } from '@steppe/values';
 
 const PREFIX = 'steppe-token-reference-';

@@ -2,11 +2,11 @@ import {
   decodeAclPolicy,
   decodeAclRole,
   decodeAclToken,
-  secretDigest,
   type AclPolicy,
   type AclRole,
   type AclToken,
 } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { AclSource, NodeIdentity } from '../resolution/server-token-resolver.js';
 import type { Secret } from '@steppe/values';
 

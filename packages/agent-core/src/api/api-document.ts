@@ -1,5 +1,5 @@
-import type { AnyHttpRoute, ApiDocument } from '@steppe/http';
-import { buildApiDocument } from '@steppe/http/internal';
+import type { AnyHttpRoute } from '@steppe/http';
+import { buildApiDocument, type ApiDocument } from '@steppe/http/internal';
 import { BUILD } from '../identity/build.js';
 
 /**

@@ -1,20 +1,12 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import {
-  ANONYMOUS_TOKEN,
-  callerOfToken,
-  CallerWatch,
-  compileAcl,
-  parsePolicy,
-  StorelessTokenResolver,
-  type TokenResolver,
-} from '@steppe/acl';
+import { CallerWatch, compileAcl, parsePolicy, StorelessTokenResolver, type TokenResolver } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken } from '@steppe/acl/internal';
 import {
   apiError,
   bytes,
   defineRoute,
   empty,
   json,
-  SERVER_OF_REGION,
   stream,
   TableErrorMapper,
   type AnyHttpRoute,
@@ -32,6 +24,7 @@ import {
   ParseErrors,
   RequestPipeline,
   RouteTable,
+  SERVER_OF_REGION,
   type TlsSettings,
 } from '@steppe/http/internal';
 import type { RpcClient } from '@steppe/rpc';

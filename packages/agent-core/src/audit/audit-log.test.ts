@@ -1,5 +1,6 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
+import { DENY_ALL_ACL } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken } from '@steppe/acl/internal';
 import type { ApiCall } from '@steppe/http/internal';
 import { createTempDirectory, RecordingLogger, SimClock, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';

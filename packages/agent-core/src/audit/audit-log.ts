@@ -1,8 +1,9 @@
 import { appendFileSync, closeSync, existsSync, openSync, readSync, statSync, truncateSync } from 'node:fs';
-import { callerLabel } from '@steppe/acl';
-import { encodeTimestamp } from '@steppe/domain';
+import { callerLabel } from '@steppe/acl/internal';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { authenticatedLabel, type AuditedCall, type AuditedRequest, type AuditedRoute } from '@steppe/http/internal';
-import { logFilePath, RotatingLogFile } from '@steppe/log-stream';
+import { RotatingLogFile } from '@steppe/log-stream';
+import { logFilePath } from '@steppe/log-stream/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { SteppeError } from '@steppe/values';
 import { openLogFile, type LogFile } from '../log-files/open-log-file.js';

@@ -2,7 +2,7 @@ import { createPrivateKey } from 'node:crypto';
 import { createCertificateRequest } from '@steppe/certificates';
 import { certificatesIn, issuerIn } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { Duty, onClockJump, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,7 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { DrainSettings } from '@steppe/config/internal';
-import type { DrainStatus } from '@steppe/domain';
-import { isEvictionRefusal } from '@steppe/domain/internal';
+import { isEvictionRefusal, type DrainStatus } from '@steppe/domain/internal';
 import type { RpcClient, RpcMethod } from '@steppe/rpc';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';

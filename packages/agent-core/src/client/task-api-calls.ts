@@ -1,4 +1,5 @@
-import { signedTokenInvalid, type TokenResolver } from '@steppe/acl';
+import type { TokenResolver } from '@steppe/acl';
+import { signedTokenInvalid } from '@steppe/acl/internal';
 import type { ClientRuntime, TaskApi, TaskApiReply } from '@steppe/client';
 import { isTokenError, presentedToken, type MountedRoutes } from '@steppe/http/internal';
 import { PublishedKeys } from '@steppe/region-client/internal';
@@ -67,12 +68,12 @@ export class TaskApiCalls implements TaskApi {
   }
 
   onDidRestore(listener: () => void): () => void {
-    return this.#deps.region()?.onDidRestore(listener) ?? ((): void => undefined);
+    return this.#deps.region().onDidRestore(listener);
   }
 
   /** Fences a read with the node's epoch, because empty or rolled-back servers would report that there is no data. */
   #fenced(url: string): string {
-    const { mismatch, epoch = '', position = '' } = this.#deps.region() ?? {};
+    const { mismatch, epoch, position } = this.#deps.region();
     if (mismatch !== undefined) throw new Error(mismatch);
     const [path, query = ''] = url.split('?', 2);
     const parameters = new URLSearchParams(query);

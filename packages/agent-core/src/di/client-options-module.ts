@@ -1,7 +1,15 @@
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { unbracketHost } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
-import { execOptions, rawExecOptions, type CniOptions } from '@steppe/client';
+import type { CniOptions } from '@steppe/client';
+import {
+  execOptions,
+  JavaOptions,
+  javaOptions,
+  nodeDriverOptions,
+  rawExecOptions,
+  ServerFinder,
+} from '@steppe/client/internal';
 import {
   ClientRuntimeOptions,
   ExecOptions,
@@ -9,10 +17,10 @@ import {
   NodeDriverOptions,
   RawExecOptions,
 } from '@steppe/client/di';
-import { JavaOptions, javaOptions, nodeDriverOptions, ServerFinder } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { isJoinQuery, redactJoinEntry } from '@steppe/config/internal';
-import { parseCores, type ReservedResources } from '@steppe/domain';
+import type { ReservedResources } from '@steppe/domain';
+import { parseCores } from '@steppe/domain/internal';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientDir } from '../identity/create-identity.js';

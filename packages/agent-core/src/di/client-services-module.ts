@@ -1,11 +1,9 @@
 import { TokenResolver } from '@steppe/acl/di';
-import { ClientMetrics } from '@steppe/client';
+import { ClientMetrics, UsageSampler } from '@steppe/client/internal';
 import { ClientRuntime, Fingerprinter, TaskApi } from '@steppe/client/di';
-import { UsageSampler } from '@steppe/client/internal';
 import { drainSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { isClientTerminal } from '@steppe/domain';
-import { INSTALLED_VERSION } from '@steppe/domain/internal';
+import { INSTALLED_VERSION, isClientTerminal } from '@steppe/domain/internal';
 import { MountedRoutes } from '@steppe/http/internal';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, many, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';

@@ -1,4 +1,4 @@
-import { mountedFileSystems } from '@steppe/client';
+import { mountedFileSystems } from '@steppe/client/internal';
 
 /** Sizes in whole mebibytes; used space is the total minus what unprivileged users can still allocate. */
 export interface DiskUsage {

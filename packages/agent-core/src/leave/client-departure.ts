@@ -1,5 +1,5 @@
 import type { ClientRuntime } from '@steppe/client';
-import { isClientTerminal } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import { LEAVE_FILES, type LeaveOutcome, type LeaveRequest } from '@steppe/domain/schema/internal';
 import { sleep } from '@steppe/runtime';
 import { replaceFileSync, retry, withDeadline } from '@steppe/runtime/internal';

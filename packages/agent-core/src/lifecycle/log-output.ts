@@ -1,13 +1,13 @@
 import type { AgentConfig } from '@steppe/config';
 import {
   LogRing,
-  MemoryRing,
   SyslogSink,
   type BoundSinks,
   type LogHistory,
   type LogHub,
   type RecordSink,
 } from '@steppe/log-stream';
+import { MemoryRing } from '@steppe/log-stream/internal';
 import { parseLogLevel, type Clock, type Logger, type Metrics, type Timer } from '@steppe/runtime';
 import { join } from 'node:path';
 import { openLogFile, type LogFile } from '../log-files/open-log-file.js';

@@ -1,4 +1,5 @@
-import { logFilePath, RotatingLogFile, type LogFileDeps, type LogFileOptions } from '@steppe/log-stream';
+import { RotatingLogFile, type LogFileDeps, type LogFileOptions } from '@steppe/log-stream';
+import { logFilePath } from '@steppe/log-stream/internal';
 import { programFile, type Timer } from '@steppe/runtime';
 import { findRemoteMount, raceDeadline, startProgram } from '@steppe/runtime/internal';
 import type { ChildProcess } from 'node:child_process';

@@ -14,7 +14,7 @@ export function loadConfiguredExtensions(config: AgentConfig): Promise<readonly 
 
 /** @param onLoading - called before each extension is imported */
 export async function loadForAgent(
-  { extension: blocks = [], server, client }: AgentConfig,
+  { extension: blocks, server, client }: AgentConfig,
   onLoading: (name: string, timeoutMs: number) => void,
 ): Promise<readonly LoadedExtension[]> {
   const extensions: LoadedExtension[] = [];

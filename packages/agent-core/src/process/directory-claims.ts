@@ -1,5 +1,4 @@
-import { processId, statOf } from '@steppe/runtime';
-import { makeDirectoryDurablySync } from '@steppe/runtime/internal';
+import { makeDirectoryDurablySync, processId, statOf } from '@steppe/runtime/internal';
 import { readlinkSync, symlinkSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
 

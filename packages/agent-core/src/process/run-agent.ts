@@ -26,7 +26,7 @@ export interface AgentProcess {
   readonly failureCode?: number;
 }
 
-export type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
+type AgentSignal = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
 /** Time limit for leaving gracefully, milliseconds. */
 const LEAVE_TIMEOUT_MS = 5_000;

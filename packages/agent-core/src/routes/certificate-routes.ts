@@ -1,5 +1,6 @@
-import { encodeTimestamp } from '@steppe/domain';
-import { AGENT_WRITE, defineRoute, json, type HttpRouteContribution } from '@steppe/http';
+import { encodeTimestamp } from '@steppe/domain/internal';
+import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
+import { AGENT_WRITE } from '@steppe/http/internal';
 import { named, objectOf, TIME } from '@steppe/http/schema';
 import { errorMessage } from '@steppe/values';
 import type { CertificateRenewal } from '../certificates/certificate-renewal.js';

@@ -1,4 +1,4 @@
-import { ANONYMOUS_TOKEN } from '@steppe/acl';
+import { ANONYMOUS_TOKEN } from '@steppe/acl/internal';
 import { defineRoute, json, shapes, type ApiRequest, type HttpRouteContribution } from '@steppe/http';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';

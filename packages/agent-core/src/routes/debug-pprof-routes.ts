@@ -8,7 +8,8 @@ import {
   type Reply,
 } from '@steppe/http';
 import { oneOf } from '@steppe/http/schema';
-import { decodePprof, parseProfileInteger, type Profiler } from '@steppe/profiling';
+import { decodePprof, type Profiler } from '@steppe/profiling';
+import { parseProfileInteger } from '@steppe/profiling/internal';
 import { errorMessage, isSteppeError, parseGoInt } from '@steppe/values';
 import { escapeHtml } from '@steppe/values/internal';
 import { PROFILE_QUERY } from './profile-query.js';

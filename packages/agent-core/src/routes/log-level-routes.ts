@@ -1,5 +1,5 @@
-import { AGENT_READ, AGENT_WRITE, defineRoute, json, type HttpRouteContribution, type Reply } from '@steppe/http';
-import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
+import { defineRoute, json, type HttpRouteContribution, type Reply } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE, decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { AGENT } from '@steppe/http/schema';
 import type { LogHub } from '@steppe/log-stream';
 import { parseLogLevel, type Logger, type LogLevel } from '@steppe/runtime';

@@ -1,12 +1,7 @@
 import { apiError, defineRoute, type HttpRouteContribution, type Query } from '@steppe/http';
 import { AGENT, oneOf, TEXT } from '@steppe/http/schema';
-import {
-  parseProfileFormat,
-  parseProfileInteger,
-  PROFILE_FORMATS,
-  type ProfileFormat,
-  type Profiler,
-} from '@steppe/profiling';
+import { PROFILE_FORMATS, type ProfileFormat, type Profiler } from '@steppe/profiling';
+import { parseProfileFormat, parseProfileInteger } from '@steppe/profiling/internal';
 import { errorMessage, parseGoDuration } from '@steppe/values';
 import { agentError } from './errors.js';
 import { PROFILE_QUERY } from './profile-query.js';

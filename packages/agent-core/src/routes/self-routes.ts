@@ -1,5 +1,6 @@
 import { encodeAgentConfig, type AgentConfig } from '@steppe/config';
-import { encodeMember, ZERO_MEMBER, type Member } from '@steppe/domain';
+import { encodeMember, type Member } from '@steppe/domain';
+import { ZERO_MEMBER } from '@steppe/domain/internal';
 import type { LoadedExtension } from '@steppe/extension';
 import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';

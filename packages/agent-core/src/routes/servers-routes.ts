@@ -1,13 +1,6 @@
 import { isJoinQuery } from '@steppe/config/internal';
-import {
-  AGENT_READ,
-  AGENT_WRITE,
-  defineRoute,
-  empty,
-  json,
-  type HttpRouteContribution,
-  type RoleRule,
-} from '@steppe/http';
+import { defineRoute, empty, json, type HttpRouteContribution, type RoleRule } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE } from '@steppe/http/internal';
 import { listOf, TEXT } from '@steppe/http/schema';
 import { agentError } from './errors.js';
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';

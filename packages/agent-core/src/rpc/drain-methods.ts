@@ -1,4 +1,4 @@
-import type { DrainStatus } from '@steppe/domain';
+import type { DrainStatus } from '@steppe/domain/internal';
 import { integer, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import * as v from 'valibot';

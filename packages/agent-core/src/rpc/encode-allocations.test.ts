@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { ALLOCATION_WIRE, JOB_WIRE } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { encodeAllocations } from './encode-allocations.js';
 
 test('a job is encoded once for all nodes, and the replies read as plain JSON does', () => {

@@ -1,5 +1,6 @@
 import { fileInEffect } from '@steppe/certificates/internal';
-import { opensslCiphers, type AgentConfig } from '@steppe/config';
+import type { AgentConfig } from '@steppe/config';
+import { opensslCiphers } from '@steppe/config/internal';
 import { assertUsable } from '@steppe/http/internal';
 import type { RpcTls } from '@steppe/rpc';
 import { decodeAsciiText, SteppeError } from '@steppe/values';

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { RotatingFile, type AllocHookContext, type TaskHookContext } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
+import { RotatingFile } from '@steppe/client/internal';
 import type { TaskLogGap, TaskLogLine, TaskLogSink } from '@steppe/extension';
 import { noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { flameGraphPage } from '@steppe/profiling';
+import { flameGraphPage } from '@steppe/profiling/internal';
 import { Readable } from 'node:stream';
 import { decodeCapture } from './decode-capture.js';
 

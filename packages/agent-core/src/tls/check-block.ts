@@ -1,5 +1,6 @@
-import { opensslCiphers, type AgentConfig } from '@steppe/config';
-import { checkCertificateNames } from '@steppe/rpc';
+import type { AgentConfig } from '@steppe/config';
+import { opensslCiphers } from '@steppe/config/internal';
+import { checkCertificateNames } from '@steppe/rpc/internal';
 import { errorMessage } from '@steppe/values';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { createSecureContext, type SecureContextOptions } from 'node:tls';

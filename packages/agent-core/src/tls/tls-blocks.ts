@@ -1,5 +1,6 @@
 import { fileInEffect } from '@steppe/certificates/internal';
-import { consulSettings, consulUrl, vaultSettings, type AgentConfig } from '@steppe/config';
+import type { AgentConfig } from '@steppe/config';
+import { consulSettings, consulUrl, vaultSettings } from '@steppe/config/internal';
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { readCertificates, readPrivateKey, type FileContent, type NamedFile } from './pem-files.js';
 

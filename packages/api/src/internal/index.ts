@@ -9,3 +9,5 @@ export { readDrainWarnings } from './drain-warnings.js';
 export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';
 export { sendSteppeOnly } from './steppe-only.js';
+export { reportIn } from '../errors.js';
+export { fetchTransport } from '../fetch-transport.js';

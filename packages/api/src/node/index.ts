@@ -4,7 +4,5 @@
  * @packageDocumentation
  */
 export type { ConnectionOptions } from './connection-options.js';
-export { connectionOptions } from './connection-options.js';
 export { createClient } from './create-client.js';
-export { NodeTransport } from './node-transport.js';
 export type { Environment } from './proxy.js';

@@ -33,7 +33,7 @@ export interface FullPlan extends Plan {
   readonly question?: string;
 }
 
-export type Action =
+type Action =
   | ReleaseAction
   | { readonly type: 'initial-values'; readonly keys: Strings; readonly items: Items }
   /** Another version of the current release. Scaling in needs no room, so that it works on a full cluster. */

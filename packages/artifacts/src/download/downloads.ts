@@ -1,6 +1,6 @@
-import { findUser, type TaskHookContext } from '@steppe/client';
-import { Directory, recordsDirectory, taskOwner } from '@steppe/client/files';
-import { placementsDirectory } from '@steppe/client/internal';
+import type { TaskHookContext } from '@steppe/client';
+import { findUser, placementsDirectory, taskOwner } from '@steppe/client/internal';
+import { Directory, recordsDirectory } from '@steppe/client/files';
 import type { Allocation } from '@steppe/domain';
 import { uploadDigestOf } from '@steppe/domain/internal';
 import { makeDirectoryDurably, taskProcessTitle } from '@steppe/runtime/internal';

@@ -1,4 +1,5 @@
-import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { OWN_FOLDER } from '@steppe/client/internal';
 import { isAbsolute, join, normalize, relative, resolve, sep } from 'node:path';
 import { reservedName } from '../files/place-files.js';
 import type { Artifact } from './artifact.js';

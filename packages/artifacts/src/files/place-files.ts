@@ -1,15 +1,5 @@
-import { OWN_FOLDER } from '@steppe/client';
-import {
-  listNamesSync,
-  moveContents,
-  moveEntry,
-  openBelow,
-  removeTree,
-  using,
-  type DescendOptions,
-  type Directory,
-} from '@steppe/client/files';
-import { repairContents, repairEntry } from '@steppe/client/internal';
+import { listNamesSync, moveContents, OWN_FOLDER, repairContents, repairEntry } from '@steppe/client/internal';
+import { moveEntry, openBelow, removeTree, using, type DescendOptions, type Directory } from '@steppe/client/files';
 import type { DownloadRequest } from '../download/download-request.js';
 import { openDestination } from './open-destination.js';
 

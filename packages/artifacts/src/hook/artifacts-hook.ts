@@ -1,5 +1,4 @@
 import {
-  HOOK_ORDER,
   hookFailure,
   type AllocationHook,
   type AllocHookContext,
@@ -8,6 +7,7 @@ import {
   type TaskStartContext,
   type UntimedEvent,
 } from '@steppe/client';
+import { HOOK_ORDER } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 import { setMaxListeners } from 'node:events';
 import { keyOf, type Artifact } from '../download/artifact.js';

@@ -1,4 +1,5 @@
-import { openRegular, using } from '@steppe/client/files';
+import { using } from '@steppe/client/files';
+import { openRegular } from '@steppe/client/internal';
 import { SystemClock } from '@steppe/runtime';
 import { createReadStream, renameSync } from 'node:fs';
 import { join } from 'node:path';

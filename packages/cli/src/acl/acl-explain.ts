@@ -1,7 +1,7 @@
 import { CheckBatch, explain, parseCheck, type Explanation, type RuleReference } from '@steppe/acl';
 import type { ACLExplanation, ACLRuleReference } from '@steppe/api';
-import { decodeTextStream, encodeJson, type FlagTable, type FlagValues } from '@steppe/values';
-import { withErrorPrefix } from '@steppe/values/internal';
+import { encodeJson, type FlagTable, type FlagValues } from '@steppe/values';
+import { decodeTextStream, withErrorPrefix } from '@steppe/values/internal';
 import { createInterface } from 'node:readline';
 import { Readable } from 'node:stream';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,6 +1,6 @@
 import type { Allocation, ApiClient, CSIVolume } from '@steppe/api';
 import { unlessDenied } from '@steppe/api/internal';
-import { volumeName } from '@steppe/domain';
+import { volumeName } from '@steppe/domain/internal';
 import { orNone } from '../format/cells.js';
 import { tableSection } from '../format/section.js';
 import { inNamespace } from '../shared/in-namespace.js';

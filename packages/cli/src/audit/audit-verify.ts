@@ -1,3 +1,4 @@
+import { verifyAuditLog } from '@steppe/agent-core/internal';
 import { errorMessage } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 
@@ -9,7 +10,6 @@ export const auditVerify = defineCommand({
   run: async ({ args, io }) => {
     const [path] = args;
     if (path === undefined) throw new UsageError('This command takes one argument: <file>');
-    const { verifyAuditLog } = await import('@steppe/agent');
     const { records, hash, problem } = await verifyAuditLog(path).catch((error: unknown) => {
       throw new Error(`Error reading the audit log: ${errorMessage(error)}`, { cause: error });
     });

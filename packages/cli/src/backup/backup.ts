@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { INIT_FLAGS, type Backup } from '@steppe/setup/internal';
 import { withErrorPrefix } from '@steppe/values/internal';

@@ -2,7 +2,7 @@
 import type { ApiClient, JobInput } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { nanoseconds, programTask, type ShippedProgram } from '@steppe/apps/internal';
-import { nextLaunch } from '@steppe/domain';
+import { nextLaunch } from '@steppe/domain/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { BACKUPS_JOB } from './stored-secrets.js';

@@ -1,6 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';

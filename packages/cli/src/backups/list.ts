@@ -1,4 +1,4 @@
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { formatBytes, oneLine } from '@steppe/values/internal';
 import { formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';

@@ -1,4 +1,5 @@
-import { commandCandidates, PROGRAM_FLAGS, type TypedLine } from '@steppe/command-line';
+import { commandCandidates, type TypedLine } from '@steppe/command-line';
+import { PROGRAM_FLAGS } from '@steppe/command-line/internal';
 import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
 import { loadCommandTable } from '../dispatch/load-command-table.js';

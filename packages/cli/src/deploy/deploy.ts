@@ -1,4 +1,4 @@
-import { versionText } from '@steppe/agent';
+import { versionText } from '@steppe/agent-core/internal';
 import {
   buildProject,
   exportApp,

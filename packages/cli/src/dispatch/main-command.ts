@@ -1,4 +1,5 @@
-import { flagHelp, PROGRAM_FLAGS } from '@steppe/command-line';
+import { flagHelp } from '@steppe/command-line';
+import { PROGRAM_FLAGS } from '@steppe/command-line/internal';
 import type { CliCommand } from '@steppe/extension';
 import type { CommandEntry } from '../shared/command-group.js';
 import { invoke } from './invoke.js';

@@ -1,4 +1,5 @@
-import { defaultAgentConfig, diskFiles, readSources, withSettings, type Layer } from '@steppe/config';
+import { defaultAgentConfig, diskFiles, withSettings, type Layer } from '@steppe/config';
+import { readSources } from '@steppe/config/internal';
 import type { ExtensionSource } from '@steppe/extension/internal';
 import { strictProblem } from '@steppe/values/internal';
 import { isAbsolute, parse } from 'node:path';

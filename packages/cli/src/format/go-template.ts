@@ -1,4 +1,5 @@
-import { fromJson, isTemplateError, Template } from '@steppe/template';
+import { fromJson, Template } from '@steppe/template';
+import { isTemplateError } from '@steppe/template/internal';
 
 /**
  * Renders a Go template with a reply of the API. Whole numbers are integers.

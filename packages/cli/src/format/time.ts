@@ -1,4 +1,4 @@
-import { GO_ZERO_TIME_MS } from '@steppe/domain';
+import { GO_ZERO_TIME_MS } from '@steppe/domain/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 
 const NS_PER_MS = 1e6;

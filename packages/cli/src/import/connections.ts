@@ -1,5 +1,6 @@
 import type { ApiClient } from '@steppe/api';
-import { connectionOptions, createClient, type ConnectionOptions } from '@steppe/api/node';
+import { createClient, type ConnectionOptions } from '@steppe/api/node';
+import { connectionOptions } from '@steppe/api/node/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, findLiveConnection } from '../shared/command.js';

@@ -1,5 +1,5 @@
 import { UnexpectedResponse, type ApiClient, type HeldJob } from '@steppe/api';
-import { DEFAULT_NAMESPACE } from '@steppe/domain';
+import { DEFAULT_NAMESPACE } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';

@@ -1,5 +1,6 @@
-import { canonicalReadJob, jobProblems, type Job, type Task, type TaskGroup } from '@steppe/domain';
+import { jobProblems, type Job, type Task, type TaskGroup } from '@steppe/domain';
 import {
+  canonicalReadJob,
   decodeNomadJob,
   deliveryProblems,
   DRIVER_SETTINGS,

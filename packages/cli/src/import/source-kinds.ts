@@ -1,5 +1,5 @@
 import type { ImportRequest } from '@steppe/api';
-import { BUILT_IN_NODE_POOLS } from '@steppe/domain';
+import { BUILT_IN_NODE_POOLS } from '@steppe/domain/internal';
 import { jsonField } from '../shared/json-field.js';
 import type { NomadReader } from './nomad-reader.js';
 import { fetchJobWithHistory } from './source-jobs.js';

@@ -1,5 +1,6 @@
 import type { ApiClient, Job, JobHealth, JobListStub, JobSummary } from '@steppe/api';
-import { encodeLaunch, nextLaunch, PERIODIC_WIRE, type JobDocument } from '@steppe/domain';
+import type { JobDocument } from '@steppe/domain';
+import { encodeLaunch, nextLaunch, PERIODIC_WIRE } from '@steppe/domain/internal';
 import { orNone } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';

@@ -1,16 +1,8 @@
-import { parseJobFile, readJobDocument, splitFlag, type JobDocument } from '@steppe/domain';
-import { unknownFieldWarnings, parseJsonFile } from '@steppe/domain/internal';
+import { parseJobFile, readJobDocument, type JobDocument } from '@steppe/domain';
+import { parseJsonFile, splitFlag, unknownFieldWarnings } from '@steppe/domain/internal';
 import { bcryptFunction, fileFunctions, formatDiagnostic } from '@steppe/hcl';
-import {
-  decodeText,
-  errorMessage,
-  isSteppeError,
-  isUrl,
-  shorten,
-  type FlagTable,
-  type FlagValues,
-} from '@steppe/values';
-import { isObject } from '@steppe/values/internal';
+import { decodeText, errorMessage, isSteppeError, shorten, type FlagTable, type FlagValues } from '@steppe/values';
+import { isObject, isUrl } from '@steppe/values/internal';
 import { homedir } from 'node:os';
 import { basename } from 'node:path';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,16 +1,7 @@
 import { ConnectionFailed, type JobValidateResponse } from '@steppe/api';
 import { isRefusal } from '@steppe/api/internal';
-import {
-  canonicalReadJob,
-  fillJob,
-  JOB_WIRE,
-  jobProblems,
-  jobWarnings,
-  problemText,
-  warningText,
-  type JobDocument,
-} from '@steppe/domain';
-import { supportWarnings } from '@steppe/domain/internal';
+import { fillJob, JOB_WIRE, jobProblems, type JobDocument } from '@steppe/domain';
+import { canonicalReadJob, jobWarnings, problemText, supportWarnings, warningText } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable } from '@steppe/values';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { clientForRegion } from './job-client.js';

@@ -1,5 +1,7 @@
-import { splitFlag, type VariableDeclaration, type VariableSources } from '@steppe/domain';
-import { decodeText, isUrl, URL_NOT_READ } from '@steppe/values';
+import type { VariableDeclaration, VariableSources } from '@steppe/domain';
+import { splitFlag } from '@steppe/domain/internal';
+import { decodeText } from '@steppe/values';
+import { isUrl, URL_NOT_READ } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 
 const PREFIX = 'NOMAD_VAR_';

@@ -1,6 +1,5 @@
 import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api';
-import { parseNamespaceHcl } from '@steppe/domain';
-import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
+import { encodeNamespace, NAMESPACE_LIMITS_WIRE, parseNamespaceHcl } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { existsSync } from 'node:fs';

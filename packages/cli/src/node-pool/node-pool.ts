@@ -1,5 +1,6 @@
 import type { NodePool } from '@steppe/api';
-import { NODE_POOL_WIRE, parseNodePoolHcl } from '@steppe/domain';
+import { NODE_POOL_WIRE } from '@steppe/domain';
+import { parseNodePoolHcl } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';

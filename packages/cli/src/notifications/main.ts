@@ -1,5 +1,6 @@
 // The program that `steppe notifications enable` uploads. With the argument `test`, it tries the receiver once.
-import { connectionOptions, createClient } from '@steppe/api/node';
+import { createClient } from '@steppe/api/node';
+import { connectionOptions } from '@steppe/api/node/internal';
 import { SystemClock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';

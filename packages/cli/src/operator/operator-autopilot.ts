@@ -1,4 +1,5 @@
-import { reportIn, type ApiClient, type OperatorHealthReply } from '@steppe/api';
+import type { ApiClient, OperatorHealthReply } from '@steppe/api';
+import { reportIn } from '@steppe/api/internal';
 import { errorMessage, parseGoBool, parseGoDuration, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatColumns } from '../format/columns.js';

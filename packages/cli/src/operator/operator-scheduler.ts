@@ -1,5 +1,5 @@
 import type { ApiClient, SchedulerConfiguration } from '@steppe/api';
-import { SCHEDULER_ALGORITHMS } from '@steppe/domain';
+import { SCHEDULER_ALGORITHMS } from '@steppe/domain/internal';
 import type { FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { formatKeyValues } from '../format/columns.js';

@@ -10,8 +10,7 @@ export const runInProcess = ({ loadAgentFactory, commands }: CliOptions): Promis
   withProcessIo(
     async (io) => {
       const [argv, { env }] = [process.argv.slice(2), process];
-      if (env[PROBE_VARIABLE] !== undefined)
-        return (await loadProbe()).answerProbe(env['STEPPE_EXTENSIONS'] ?? '');
+      if (env[PROBE_VARIABLE] !== undefined) return (await loadProbe()).answerProbe(env['STEPPE_EXTENSIONS'] ?? '');
       return runCli(
         argv,
         { ...io, probeExtensions: async (paths) => (await loadProbe()).probeExtensions(paths) },

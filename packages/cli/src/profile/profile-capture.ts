@@ -1,5 +1,6 @@
 import type { ApiClient, RequestParameters } from '@steppe/api';
-import { decodePprof, formatProfile, parseProfileFormat, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
+import { decodePprof, formatProfile, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
+import { parseProfileFormat } from '@steppe/profiling/internal';
 import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { profileTable } from '../format/profile-table.js';

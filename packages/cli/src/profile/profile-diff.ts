@@ -1,4 +1,5 @@
-import { decodePprof, flameGraphPage, formatProfile, profileDifference, type StackProfile } from '@steppe/profiling';
+import { decodePprof, formatProfile, profileDifference, type StackProfile } from '@steppe/profiling';
+import { flameGraphPage } from '@steppe/profiling/internal';
 import { errorMessage } from '@steppe/values';
 import { readFile } from 'node:fs/promises';
 import { defineCommand, UsageError } from '../shared/command.js';

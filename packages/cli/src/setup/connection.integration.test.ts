@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { NodeTransport } from '@steppe/api/node';
+import { NodeTransport } from '@steppe/api/node/internal';
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames, type AgentRole } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';

@@ -1,4 +1,5 @@
-import { connectionOptions, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import type { ConnectionOptions } from '@steppe/api/node';
+import { connectionOptions, NodeTransport } from '@steppe/api/node/internal';
 import { ApiClient, ConnectionFailed, type ApiRequest, type Transport } from '@steppe/api';
 import { savedConnection, type SavedConnection } from '@steppe/setup';
 import type { FlagTable, FlagValues } from '@steppe/values';

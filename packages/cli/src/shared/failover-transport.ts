@@ -1,5 +1,6 @@
 import { ConnectionFailed, type ApiRequest, type ApiResponse, type MessageSocket, type Transport } from '@steppe/api';
-import { NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import type { ConnectionOptions } from '@steppe/api/node';
+import { NodeTransport } from '@steppe/api/node/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { abortable, withSignals } from '@steppe/runtime/internal';
 import type { SavedConnection } from '@steppe/setup';

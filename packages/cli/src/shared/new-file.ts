@@ -1,4 +1,4 @@
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { fileProblem } from '@steppe/values/internal';
 import { access, constants } from 'node:fs/promises';

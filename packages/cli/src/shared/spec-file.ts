@@ -1,6 +1,6 @@
 import { parseJsonFile } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
-import { isJsonDocument } from '@steppe/hcl';
+import { isJsonDocument } from '@steppe/hcl/internal';
 import type { CliIo } from './cli-io.js';
 import { jsonField } from './json-field.js';
 import { readText } from './read-input.js';

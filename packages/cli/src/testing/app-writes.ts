@@ -1,6 +1,7 @@
 // What the requests of a command have written, in a few words each.
 import { readJob } from '@steppe/region';
-import { HOST_VOLUMES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import type { IncomingMessage } from 'node:http';
 import type { SeenRequest } from './scripted-agent.js';
 

@@ -1,15 +1,10 @@
 // A node on which nothing runs. It tells the servers what a test has chosen, as soon as they give it work.
-import {
-  isClientTerminal,
-  type Allocation,
-  type AllocReport,
-  type Job,
-  type NodeRegistration,
-  type StoredVolume,
-} from '@steppe/domain';
-import { parseRollback } from '@steppe/domain/internal';
-import { jobOfAllocation, type AllocReports, type NodeRegistry, type NodeVolumes } from '@steppe/region';
-import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, NODES, type StateStore } from '@steppe/state';
+import type { Allocation, AllocReport, Job, NodeRegistration, StoredVolume } from '@steppe/domain';
+import { isClientTerminal, parseRollback } from '@steppe/domain/internal';
+import type { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { jobOfAllocation } from '@steppe/region/internal';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 

@@ -2,7 +2,7 @@
 import type { Job, Task } from '@steppe/api';
 import { ingressSettingsOf, mayLoseValues } from '@steppe/apps/internal';
 import { BUILD_RULES, buildRulesOf, isAppService, marksOf } from '@steppe/domain/apps/internal';
-import type { Note } from './notes.js';
+import type { Note } from './note.js';
 
 const tasksOf = ({ TaskGroups }: Job): readonly Task[] => TaskGroups?.flatMap(({ Tasks }) => Tasks ?? []) ?? [];
 const isSite = ({ Config }: Task): boolean =>

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Job } from '@steppe/api';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
-import { JOB_NOTES, MACHINE_NOTES, type Machine } from './notes.js';
+import type { Machine } from './note.js';
+import { JOB_NOTES, MACHINE_NOTES } from './notes.js';
 
 const PROGRAM = { module: 'local/program/main.mjs' };
 

@@ -1,6 +1,6 @@
 // The notes about the `node` driver, and about proxies.
 import type { Job, Task } from '@steppe/api';
-import type { Machine, Note } from './notes.js';
+import type { Machine, Note } from './note.js';
 
 /** Where the jobs of apps, the ingress, backups and notifications have Steppe's own programs, which export nothing. */
 const OWN_PROGRAMS = ['local/helper', 'local/program'];

@@ -1,4 +1,4 @@
-import type { Machine, Note } from './notes.js';
+import type { Machine, Note } from './note.js';
 
 /** What an extension does wrong at the start is a problem of the check instead. */
 export const EXTENSION_NOTE: Note<Machine> = {

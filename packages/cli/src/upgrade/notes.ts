@@ -1,26 +1,9 @@
 import type { Job } from '@steppe/api';
-import type { AgentConfig } from '@steppe/config';
 import { BACKUPS_JOB } from '../backups/stored-secrets.js';
 import { APP_NOTES } from './app-notes.js';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
 import { EXTENSION_NOTE } from './extension-notes.js';
-
-/** An upgrade note of the changelog, with a test for whom it concerns. */
-export interface Note<Subject> {
-  /** The version that has brought the change. */
-  readonly version: '0.7.0';
-  readonly applies: (subject: Subject) => boolean;
-  readonly text: string;
-  /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
-  readonly isGeneral?: boolean;
-  /** Whether each job that it concerns needs work. All of them are then named. */
-  readonly needsAction?: boolean;
-}
-
-export interface Machine {
-  readonly config: AgentConfig;
-  readonly environment: Readonly<Record<string, string | undefined>>;
-}
+import type { Machine, Note } from './note.js';
 
 const BACKUPS_NOTE: Note<Job> = {
   version: '0.7.0',

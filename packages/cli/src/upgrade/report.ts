@@ -3,7 +3,8 @@ import { oneLine } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import type { JobsCheck } from './check-jobs.js';
 import type { AgentCheck } from './check-machine.js';
-import { MACHINE_NOTES, type Note } from './notes.js';
+import type { Note } from './note.js';
+import { MACHINE_NOTES } from './notes.js';
 
 const MAX_NAMES = 10;
 

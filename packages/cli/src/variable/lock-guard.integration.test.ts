@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory } from '@steppe/testing';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

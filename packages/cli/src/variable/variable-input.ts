@@ -1,5 +1,5 @@
-import { parseVariableHcl, VARIABLE_WIRE, type VariableSpecification } from '@steppe/domain';
-import { parseJsonFile } from '@steppe/domain/internal';
+import { VARIABLE_WIRE } from '@steppe/domain';
+import { parseJsonFile, parseVariableHcl, type VariableSpecification } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';

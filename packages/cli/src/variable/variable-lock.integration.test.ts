@@ -1,5 +1,5 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { isAlive } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory } from '@steppe/testing';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

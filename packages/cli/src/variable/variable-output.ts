@@ -1,5 +1,5 @@
 import type { Variable } from '@steppe/api';
-import { encodeTimestamp } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { goQuote, nanosecondsToMs, type FlagTable, type FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';

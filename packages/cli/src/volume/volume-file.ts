@@ -1,7 +1,6 @@
-import { DYNAMIC_VOLUME_WIRE, parseVolumeHcl } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, parseJsonFile, parseVolumeHcl } from '@steppe/domain/internal';
 import { parseCsiVolumeFile, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
-import { parseJsonFile } from '@steppe/domain/internal';
-import { isJsonDocument } from '@steppe/hcl';
+import { isJsonDocument } from '@steppe/hcl/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';

@@ -1,4 +1,4 @@
-import { processId } from '@steppe/runtime';
+import { processId } from '@steppe/runtime/internal';
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
 import {

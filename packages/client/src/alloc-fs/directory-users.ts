@@ -1,4 +1,4 @@
-import { isSameProcess, processId } from '@steppe/runtime';
+import { isSameProcess, processId } from '@steppe/runtime/internal';
 import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 

@@ -5,15 +5,10 @@
  */
 export { Directory, Entry, openBelow, using } from './directory.js';
 export type { DescendOptions, EntryName, FileOwner } from './directory.js';
-export { readTaskDirRecord } from '../migrations/task-dir-records.js';
-export { listNamesSync } from './listing.js';
-export { isMountedFile, recordMountedFile } from './mounted-files.js';
-export { PinnedMounts } from './pinned-mounts.js';
-export { moveContents, moveEntry } from './move-tree.js';
+export { moveEntry } from './move-tree.js';
 export { recordsDirectory } from './records.js';
-export { openRegular, readRegular, readRegularSync, updateFile } from './regular-file.js';
+export { readRegular, updateFile } from './regular-file.js';
 export type { FileAttributes } from './regular-file.js';
 export { removeTree } from './remove-tree.js';
-export { namesBelow, resolvePath } from './resolve-path.js';
+export { resolvePath } from './resolve-path.js';
 export type { ResolvedPath, ResolveOptions } from './resolve-path.js';
-export { taskOwner } from './task-owner.js';

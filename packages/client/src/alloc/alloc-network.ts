@@ -1,5 +1,5 @@
-import type { JobNetwork, NetworkStatus, TaskGroup } from '@steppe/domain';
-import { cniNetworkName } from '@steppe/domain/internal';
+import type { TaskGroup } from '@steppe/domain';
+import { cniNetworkName, type JobNetwork, type NetworkStatus } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage, goQuote } from '@steppe/values';
 import type { GroupNetworkRequest, GroupNetworks } from '../drivers/group-networks.js';

@@ -1,13 +1,11 @@
 import {
-  isClientTerminal,
-  isServerTerminal,
-  isTerminalAllocation,
   isUuid,
   type Allocation,
   type AllocReport,
   type AssignedAllocation,
   type NodeRegistration,
 } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';

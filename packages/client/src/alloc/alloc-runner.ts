@@ -1,10 +1,5 @@
-import {
-  isServerTerminal,
-  type AllocReport,
-  type AssignedAllocation,
-  type CheckResult,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { AllocReport, AssignedAllocation, CheckResult, TaskGroup } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain/internal';
 import type { Timer } from '@steppe/runtime';
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';

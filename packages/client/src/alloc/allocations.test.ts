@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { TASK_STATE_WIRE, type AllocReport, type AssignedAllocation, type DisconnectStrategy } from '@steppe/domain';
+import { TASK_STATE_WIRE, type AllocReport, type AssignedAllocation } from '@steppe/domain';
+import type { DisconnectStrategy } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import type { AllocationHook } from '../hooks/allocation-hook.js';

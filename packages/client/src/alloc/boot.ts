@@ -1,4 +1,5 @@
-import { processId, type Clock } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
+import { processId } from '@steppe/runtime/internal';
 import { uptime } from 'node:os';
 import type { AllocRecord } from './alloc-record.js';
 

@@ -1,4 +1,5 @@
-import { DEFAULT_IDENTITY, type AssignedAllocation, type NodeRegistration } from '@steppe/domain';
+import type { AssignedAllocation, NodeRegistration } from '@steppe/domain';
+import { DEFAULT_IDENTITY } from '@steppe/domain/internal';
 import type { AllocDirs } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import type { AllocInput } from './alloc-phase.js';

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, TASK_RESOURCES_WIRE, type Allocation } from '@steppe/domain';
+import { TASK_RESOURCES_WIRE, type Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { EXAMPLE_NODE } from '../testing/example-node.js';
 import { reservedCores, SharedCores, withCores } from './reserved-cores.js';

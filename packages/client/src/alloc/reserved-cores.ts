@@ -1,4 +1,5 @@
-import { coresText, type Allocation, type NodeRegistration, type TaskResources } from '@steppe/domain';
+import type { Allocation, NodeRegistration, TaskResources } from '@steppe/domain';
+import { coresText } from '@steppe/domain/internal';
 import type { TaskDriver } from '../drivers/task-driver.js';
 
 const NO_CORES: readonly number[] = [];

@@ -1,12 +1,11 @@
 import {
-  identitiesOf,
-  portsOfNetworks,
   TASK_RESOURCES_WIRE,
   type AssignedAllocation,
   type NodeRegistration,
   type Task,
   type TaskGroup,
 } from '@steppe/domain';
+import { identitiesOf, portsOfNetworks } from '@steppe/domain/internal';
 import type { TaskDriver, TaskStart } from '../drivers/task-driver.js';
 import type { DriverAbilities, TaskMount } from '../drivers/alloc-context.js';
 import { taskAbilities } from '../drivers/task-abilities.js';

@@ -1,4 +1,5 @@
-import { allPortsOf, totalsOf, type Allocation, type NodeRegistration } from '@steppe/domain';
+import type { Allocation, NodeRegistration } from '@steppe/domain';
+import { allPortsOf, totalsOf } from '@steppe/domain/internal';
 
 /** An allocation that this node has started, or is about to start. */
 export interface NodeAllocation {

@@ -1,4 +1,4 @@
-import { parseCores } from '@steppe/domain';
+import { parseCores } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,6 @@
 // In cgroup v2, a cgroup with processes cannot pass controllers on to its children. Only the machine's root is exempt.
 // The root that a container sees is an ordinary cgroup, and all its processes start there.
-import { PROCESSES } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { isWritten, readCgroupFile, wordsOf } from './cgroup-files.js';

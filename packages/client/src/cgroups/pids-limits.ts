@@ -1,4 +1,4 @@
-import { PROCESSES } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { join } from 'node:path';
 import { isWritten, readCgroupFile } from './cgroup-files.js';
 import { pidsText, type CgroupHierarchy } from './cgroup-plan.js';

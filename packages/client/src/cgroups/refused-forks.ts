@@ -1,4 +1,5 @@
-import { PROCESSES, type Clock, type Timer } from '@steppe/runtime';
+import type { Clock, Timer } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { dirname, join } from 'node:path';
 import { CGROUP_ROOT, readCgroupFile } from './cgroup-files.js';
 import type { CgroupPlan } from './cgroup-plan.js';

@@ -1,4 +1,4 @@
-import { coresText } from '@steppe/domain';
+import { coresText } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { TaskStart } from '../drivers/task-driver.js';

@@ -1,7 +1,7 @@
 import { describe, expect, test } from '@jest/globals';
 import { Startable } from '@steppe/runtime/di';
 import { tmpdir } from 'node:os';
-import { builtInFingerprinters } from '../fingerprint/built-in-fingerprinters.js';
+import { BUILT_IN_FINGERPRINTERS } from '../fingerprint/built-in-fingerprinters.js';
 import { exampleContainer } from '../testing/example-container.js';
 import {
   ArchFingerprinter,
@@ -85,7 +85,8 @@ describe('clientModule', () => {
   test('binds a separate token for each built-in fingerprinter', () => {
     const { container } = exampleContainer();
     const names = container.getAll(Fingerprinter).map(({ name }) => name);
-    expect(names).toEqual(builtInFingerprinters({ storageFolder: tmpdir(), version: '2.0.6' }).map(({ name }) => name));
+    const options = { storageFolder: tmpdir(), version: '2.0.6' };
+    expect(names).toEqual(Object.values(BUILT_IN_FINGERPRINTERS).map((create) => create(options, {}).name));
     expect([container.get(ArchFingerprinter).name, container.get(StorageFingerprinter).name]).toEqual([
       'arch',
       'storage',

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { TaskResources } from '@steppe/domain';
-import { isAlive, SystemClock } from '@steppe/runtime';
+import { SystemClock } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';

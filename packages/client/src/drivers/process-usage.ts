@@ -1,4 +1,4 @@
-import { PROCESSES, statOf } from '@steppe/runtime';
+import { PROCESSES, statOf } from '@steppe/runtime/internal';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { setImmediate } from 'node:timers';

@@ -41,8 +41,3 @@ export const BUILT_IN_FINGERPRINTERS = {
 } as const satisfies Readonly<
   Record<string, (options: FingerprintOptions, deps: CniFingerprinterDeps) => Fingerprinter>
 >;
-
-/** All built-in fingerprinters, for use without the container. */
-export function builtInFingerprinters(options: FingerprintOptions): readonly Fingerprinter[] {
-  return Object.values(BUILT_IN_FINGERPRINTERS).map((create) => create(options, {}));
-}

@@ -2,7 +2,7 @@ import { describe, expect, test } from '@jest/globals';
 import { MetricsRegistry, SystemClock } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { tmpdir } from 'node:os';
-import { builtInFingerprinters } from './built-in-fingerprinters.js';
+import { BUILT_IN_FINGERPRINTERS } from './built-in-fingerprinters.js';
 import type { FingerprintNodeDeps } from './fingerprint-node.js';
 import { FingerprintWatch } from './fingerprint-watch.js';
 import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
@@ -80,7 +80,9 @@ describe('fingerprinting a node', () => {
   test('describes this machine completely with the built-in fingerprinters', async () => {
     const { logger, metrics } = create();
     const options = { storageFolder: tmpdir(), version: '2.0.6', revision: 'abc', networkInterface: 'lo' };
-    const fingerprinters = builtInFingerprinters({ ...options, cpuTotalCompute: 4_000 });
+    const fingerprinters = Object.values(BUILT_IN_FINGERPRINTERS).map((make) =>
+      make({ ...options, cpuTotalCompute: 4_000 }, {}),
+    );
     const deps = { clock: new SystemClock(), logger, metrics };
     const { attributes, resources } = await fingerprintNode(fingerprinters, deps);
     expect(logger.lines).toEqual([]);

@@ -1,4 +1,4 @@
-import { isServerTerminal } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain/internal';
 import { clientError } from '../errors.js';
 import type { Handovers } from '../handover/handovers.js';
 import type { LocalAllocation } from '../handover/local-allocation.js';

@@ -1,12 +1,5 @@
-import {
-  identitiesOf,
-  isServerTerminal,
-  type Allocation,
-  type AssignedAllocation,
-  type SignedIdentity,
-  type Task,
-  type TaskIdentity,
-} from '@steppe/domain';
+import type { Allocation, AssignedAllocation, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
+import { identitiesOf, isServerTerminal } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

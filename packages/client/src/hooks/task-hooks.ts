@@ -1,4 +1,4 @@
-import { identitiesOf } from '@steppe/domain';
+import { identitiesOf } from '@steppe/domain/internal';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { tokenVariable } from '../identity/token-destinations.js';

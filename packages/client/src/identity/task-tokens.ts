@@ -1,4 +1,5 @@
-import { identitiesOf, type SignedIdentity, type Task, type TaskIdentity } from '@steppe/domain';
+import type { SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
+import { identitiesOf } from '@steppe/domain/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { Backoff, type Clock, type Logger, type Random, type Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';

@@ -1,4 +1,5 @@
-import { DEFAULT_IDENTITY, type TaskIdentity } from '@steppe/domain';
+import type { TaskIdentity } from '@steppe/domain';
+import { DEFAULT_IDENTITY } from '@steppe/domain/internal';
 import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import { TOKEN_VARIABLE } from '../interpolation/task-environment.js';
 

@@ -1,5 +1,4 @@
-import { allPortsOf } from '@steppe/domain';
-import { isIngress } from '@steppe/domain/internal';
+import { allPortsOf, isIngress } from '@steppe/domain/internal';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { RunningTask } from '../drivers/task-driver.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ALLOCATED_RESOURCES_WIRE, NETWORK_WIRE } from '@steppe/domain';
+import { ALLOCATED_RESOURCES_WIRE, NETWORK_WIRE } from '@steppe/domain/internal';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';

@@ -4,8 +4,8 @@
  */
 export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir.js';
 export { ifPresent } from '../alloc-fs/directory.js';
-export { repairContents, repairEntry } from '../alloc-fs/move-tree.js';
-export { placementsDirectory, PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
+export { moveContents, repairContents, repairEntry } from '../alloc-fs/move-tree.js';
+export { OWN_FOLDER, placementsDirectory, PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
 export { ServerFinder } from '../di/server-finder.js';
 export { JavaOptions } from '../di/java-options.js';
@@ -38,3 +38,21 @@ export { findSecretsOnDisk, listAllocRoots } from '../isolation/secrets-gaps.js'
 export { AddressWatch } from '../networks/private/address-watch.js';
 export { machineAddress } from '../networks/private/machine-address.js';
 export { PortFilter } from '../networks/private/port-filter.js';
+export { listNamesSync } from '../alloc-fs/listing.js';
+export { isMountedFile, recordMountedFile } from '../alloc-fs/mounted-files.js';
+export { PinnedMounts } from '../alloc-fs/pinned-mounts.js';
+export { openRegular, readRegularSync } from '../alloc-fs/regular-file.js';
+export { namesBelow } from '../alloc-fs/resolve-path.js';
+export { taskOwner } from '../alloc-fs/task-owner.js';
+export { DEFAULT_CAPABILITIES } from '../drivers/exec/capabilities.js';
+export { execOptions } from '../drivers/exec/exec-options.js';
+export { findUser } from '../drivers/process-user.js';
+export { rawExecOptions } from '../drivers/raw-exec-driver.js';
+export { resolverText } from '../drivers/resolver-settings.js';
+export { RotatingFile } from '../drivers/supervisor/rotating-file.js';
+export { HOOK_ORDER } from '../hooks/allocation-hook.js';
+export { mountedFileSystems } from '../host/file-systems.js';
+export { readTaskDirRecord } from '../migrations/task-dir-records.js';
+export { ClientMetrics } from '../runtime/client-metrics.js';
+export { systemResolver } from '../servers/system-resolver.js';
+export { TASK_EVENTS } from '../task-events.js';

@@ -1,4 +1,4 @@
-import { allocationIndex } from '@steppe/domain';
+import { allocationIndex } from '@steppe/domain/internal';
 import type { CurrentAllocation, Variables } from '../hooks/allocation-hook.js';
 import { portVariables } from './port-variables.js';
 import { interpolateText, type InterpolationBudget } from './references.js';

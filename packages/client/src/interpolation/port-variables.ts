@@ -1,4 +1,5 @@
-import { portsOfNetworks, type AllocatedPort, type Allocation } from '@steppe/domain';
+import type { AllocatedPort, Allocation } from '@steppe/domain';
+import { portsOfNetworks } from '@steppe/domain/internal';
 import { joinHostPort } from '@steppe/values/internal';
 
 /** The interface of a group in its own network. */

@@ -1,4 +1,5 @@
-import { coresText, type Task } from '@steppe/domain';
+import type { Task } from '@steppe/domain';
+import { coresText } from '@steppe/domain/internal';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';

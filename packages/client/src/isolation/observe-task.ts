@@ -1,4 +1,4 @@
-import { isSameProcess, PROCESSES } from '@steppe/runtime';
+import { isSameProcess, PROCESSES } from '@steppe/runtime/internal';
 import { readFileSync, statSync } from 'node:fs';
 import { posix } from 'node:path';
 import { Directory, ifPresent, using } from '../alloc-fs/directory.js';

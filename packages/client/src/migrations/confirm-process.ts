@@ -1,4 +1,4 @@
-import { PROCESSES } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { readFileSync, readlinkSync, statSync, type Stats } from 'node:fs';
 import { join } from 'node:path';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { processId } from '@steppe/runtime';
+import { processId } from '@steppe/runtime/internal';
 import { createTempDirectory, skipUnless } from '@steppe/testing';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { closeSync, mkdirSync, openSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -1,5 +1,6 @@
 import { decodeValue, lenient, tryDecodeValue } from '@steppe/domain/decoding/internal';
-import { isSameProcess, processId, type ProcessId } from '@steppe/runtime';
+import type { ProcessId } from '@steppe/runtime';
+import { isSameProcess, processId } from '@steppe/runtime/internal';
 import { basename, dirname, join, normalize } from 'node:path';
 import * as v from 'valibot';
 import { Directory, ifPresent, using } from '../alloc-fs/directory.js';

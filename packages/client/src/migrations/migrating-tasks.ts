@@ -1,4 +1,5 @@
-import { isSameProcess, type Clock } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
+import { isSameProcess } from '@steppe/runtime/internal';
 import {
   stateFileOf,
   SupervisedTask,

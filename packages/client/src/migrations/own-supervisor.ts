@@ -1,5 +1,5 @@
-import { isSameProcess, PROCESSES, processId, sleep, statOf, type Clock, type ProcessId } from '@steppe/runtime';
-import { killGroup } from '@steppe/runtime/internal';
+import { sleep, type Clock, type ProcessId } from '@steppe/runtime';
+import { isSameProcess, killGroup, PROCESSES, processId, statOf } from '@steppe/runtime/internal';
 import { readdirSync } from 'node:fs';
 import { constants } from 'node:os';
 import type { TaskExit, TaskStart } from '../drivers/task-driver.js';

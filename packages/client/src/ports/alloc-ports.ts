@@ -1,4 +1,5 @@
-import { portsOfNetworks, type AllocatedPort, type Task } from '@steppe/domain';
+import type { AllocatedPort, Task } from '@steppe/domain';
+import { portsOfNetworks } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { onAbort, raceDeadline, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';

@@ -1,4 +1,4 @@
-import { PROCESSES } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { opendir, readlink } from 'node:fs/promises';
 import { listNames, readText } from '../host/text-reader.js';
 

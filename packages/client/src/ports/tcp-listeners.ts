@@ -1,4 +1,4 @@
-import { PROCESSES } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { createReadStream, existsSync } from 'node:fs';
 import { SocketAddress } from 'node:net';
 import { openSockets, TCP_LISTEN } from '../networks/listening-ports.js';

@@ -1,4 +1,5 @@
-import { withTransition, type AssignedAllocation } from '@steppe/domain';
+import type { AssignedAllocation } from '@steppe/domain';
+import { withTransition } from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { AllocRunner } from '../alloc/alloc-runner.js';

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { withTransition, type Allocation, type AssignedAllocation, type Task } from '@steppe/domain';
-import { STOPPED_FOR_UPDATE, wasSetUp } from '@steppe/domain/internal';
+import type { Allocation, AssignedAllocation, Task } from '@steppe/domain';
+import { STOPPED_FOR_UPDATE, wasSetUp, withTransition } from '@steppe/domain/internal';
 import { Deferred } from '@steppe/runtime';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { Allocations } from '../alloc/allocations.js';

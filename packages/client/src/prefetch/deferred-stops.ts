@@ -1,5 +1,5 @@
-import { isServerTerminal, type AssignedAllocation, type TaskGroup } from '@steppe/domain';
-import { isStopDeferrable } from '@steppe/domain/internal';
+import type { AssignedAllocation, TaskGroup } from '@steppe/domain';
+import { isServerTerminal, isStopDeferrable } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { AllocIndexes, AllocTable } from '../alloc/alloc-table.js';

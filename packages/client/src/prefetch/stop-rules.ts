@@ -1,11 +1,5 @@
-import {
-  isTerminalAllocation,
-  type Allocation,
-  type AllocReport,
-  type AssignedAllocation,
-  type TaskGroup,
-} from '@steppe/domain';
-import { STOPPED_FOR_UPDATE } from '@steppe/domain/internal';
+import type { Allocation, AllocReport, AssignedAllocation, TaskGroup } from '@steppe/domain';
+import { isTerminalAllocation, STOPPED_FOR_UPDATE } from '@steppe/domain/internal';
 import { taskKind } from '../task/task-lifecycle.js';
 
 /** An allocation of this node, as the rules see it. */

@@ -1,5 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import { Deferred, noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { SteppeError } from '@steppe/values';

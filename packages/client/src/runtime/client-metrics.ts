@@ -1,4 +1,4 @@
-import { totalsOf } from '@steppe/domain';
+import { totalsOf } from '@steppe/domain/internal';
 import type { MetricLabels, Metrics, MetricSource } from '@steppe/runtime';
 import type { AllocationState } from '../alloc/allocations.js';
 import { CLIENT_METRICS } from '../metrics.js';

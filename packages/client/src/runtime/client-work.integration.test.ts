@@ -1,5 +1,6 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { isAlive, noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
+import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

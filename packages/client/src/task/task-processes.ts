@@ -1,4 +1,5 @@
-import { isAlive, isSameProcess, PROCESSES, processId, statOf, type ProcessId } from '@steppe/runtime';
+import type { ProcessId } from '@steppe/runtime';
+import { isAlive, isSameProcess, PROCESSES, processId, statOf } from '@steppe/runtime/internal';
 import { constants } from 'node:os';
 import { signalProcess } from '../drivers/supervisor/process-group.js';
 import type { RunningTask, TaskStart } from '../drivers/task-driver.js';

@@ -1,5 +1,4 @@
 import {
-  ALLOCATION_WIRE,
   canonicalJob,
   JOB_WIRE,
   TASK_GROUP_WIRE,
@@ -11,6 +10,7 @@ import {
   type Task,
   type TaskGroup,
 } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 
 export const ALLOC_ID = '5e8a1f2c-0000-4000-8000-000000000001';
 export const allocId = (n: number): string => `5e8a1f2c-0000-4000-8000-${`${n}`.padStart(12, '0')}`;

@@ -1,5 +1,5 @@
-import { TASK_STATE_WIRE, type Allocation, type EphemeralDisk, type TaskGroup, type TaskState } from '@steppe/domain';
-import { wasSetUp, type DiskDemand, type Predecessor } from '@steppe/domain/internal';
+import { TASK_STATE_WIRE, type Allocation, type TaskGroup, type TaskState } from '@steppe/domain';
+import { wasSetUp, type DiskDemand, type EphemeralDisk, type Predecessor } from '@steppe/domain/internal';
 import { Deferred, silentLogger, type Clock } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { readFileSync, writeFileSync } from 'node:fs';

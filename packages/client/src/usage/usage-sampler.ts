@@ -1,6 +1,7 @@
-import { isClientTerminal, type NodeRegistration } from '@steppe/domain';
+import type { NodeRegistration } from '@steppe/domain';
 import {
   capacityOf,
+  isClientTerminal,
   NO_USAGE_HISTORY,
   USAGE_INTERVAL_MS,
   UsageRing,

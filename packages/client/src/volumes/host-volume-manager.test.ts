@@ -1,5 +1,6 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { DYNAMIC_VOLUME_WIRE, type StoredVolume } from '@steppe/domain';
+import type { StoredVolume } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE } from '@steppe/domain/internal';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { existsSync, mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';

@@ -1,12 +1,5 @@
-import {
-  volumeName,
-  type Allocation,
-  type HostVolume,
-  type NodeRegistration,
-  type Task,
-  type TaskGroup,
-  type VolumeMount,
-} from '@steppe/domain';
+import type { Allocation, HostVolume, NodeRegistration, Task, TaskGroup } from '@steppe/domain';
+import { volumeName, type VolumeMount } from '@steppe/domain/internal';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { TaskMount } from '../drivers/alloc-context.js';

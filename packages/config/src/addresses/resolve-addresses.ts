@@ -1,5 +1,5 @@
-import { goQuote, privateAddress, type Interfaces } from '@steppe/values';
-import { joinHostPort, unbracketHost } from '@steppe/values/internal';
+import { goQuote, type Interfaces } from '@steppe/values';
+import { joinHostPort, privateAddress, unbracketHost } from '@steppe/values/internal';
 import { isIP, isIPv6 } from 'node:net';
 import { configError } from '../errors.js';
 import type { AgentConfig } from '../schema/agent-schema.js';

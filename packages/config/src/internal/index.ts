@@ -2,7 +2,7 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
-export { vaultUrl } from '../schema/vault-settings.js';
+export { vaultSettings, vaultUrl } from '../schema/vault-settings.js';
 export { drainSettings } from '../schema/drain-settings.js';
 export type { DrainSettings } from '../schema/drain-settings.js';
 export { statsdTargets } from '../schema/statsd-settings.js';
@@ -23,3 +23,9 @@ export { vaultTlsWarnings } from '../validate/unused-tls.js';
 export { otlpSettings } from '../schema/otlp-settings.js';
 export type { OtlpSettings } from '../schema/otlp-settings.js';
 export { followInterface } from '../addresses/follow-interface.js';
+export { CLIENT_AGENT_FLAGS } from '../flags/agent-flags.js';
+export { readSources } from '../load/read-sources.js';
+export { consulSettings, consulUrl } from '../schema/consul-settings.js';
+export type { ConsulSettings } from '../schema/consul-settings.js';
+export type { VaultSettings } from '../schema/vault-settings.js';
+export { opensslCiphers } from '../validate/cipher-suites.js';

@@ -1,4 +1,5 @@
-import { decodeText, isUrl, URL_NOT_READ } from '@steppe/values';
+import { decodeText } from '@steppe/values';
+import { isUrl, URL_NOT_READ } from '@steppe/values/internal';
 import { readdirSync, readFileSync, statSync } from 'node:fs';
 
 /** The disk access that loading a configuration needs. */

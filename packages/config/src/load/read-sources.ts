@@ -9,7 +9,7 @@ import type { ConfigFiles } from './config-files.js';
 import { withoutMisplacedKeys } from './misplaced-keys.js';
 
 /** A file and its settings. */
-export interface ConfigSource {
+interface ConfigSource {
   readonly file: string;
   readonly layer: Layer;
 }

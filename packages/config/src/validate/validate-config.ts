@@ -1,4 +1,4 @@
-import { parseCores } from '@steppe/domain';
+import { parseCores } from '@steppe/domain/internal';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { configError } from '../errors.js';

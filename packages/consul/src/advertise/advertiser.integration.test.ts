@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import type { ConsulSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import { eventually, FakeConsul, RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { ConsulClient } from '../client/consul-client.js';

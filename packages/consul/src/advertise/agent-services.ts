@@ -1,5 +1,6 @@
 import type { AgentAddresses } from '@steppe/agent-core';
-import type { AgentConfig, ConsulSettings } from '@steppe/config';
+import type { AgentConfig } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import type { Member } from '@steppe/domain';
 import { joinHostPort, unbracketHost } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';

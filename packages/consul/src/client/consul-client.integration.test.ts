@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
-import type { ConsulSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, FakeConsul, MockServer, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';

@@ -1,5 +1,5 @@
 import type { ConsulApi, TaskApiReply } from '@steppe/client';
-import { consulUrl, type ConsulSettings } from '@steppe/config';
+import { consulUrl, type ConsulSettings } from '@steppe/config/internal';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { httpRequest } from '@steppe/runtime/http/internal';

@@ -2,7 +2,7 @@ import { AgentAddresses, AgentIdentity, HttpListenerSwitch, Reloadable } from '@
 import { LocalMember } from '@steppe/agent-core/internal';
 import { ClientRuntime } from '@steppe/client/di';
 import { ServerFinder } from '@steppe/client/internal';
-import { consulSettings } from '@steppe/config';
+import { consulSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, namedLogger, optional, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

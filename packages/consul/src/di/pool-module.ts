@@ -1,4 +1,4 @@
-import { consulSettings } from '@steppe/config';
+import { consulSettings } from '@steppe/config/internal';
 import { Membership } from '@steppe/gossip/di';
 import { provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,4 +1,4 @@
-import type { ConsulSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { ConsulClient } from '../client/consul-client.js';

@@ -1,4 +1,4 @@
-import type { ConsulSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import type { Member } from '@steppe/domain';
 import type { Membership } from '@steppe/gossip';
 import { Backoff, type Clock, type Logger, type Random } from '@steppe/runtime';

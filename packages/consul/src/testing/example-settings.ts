@@ -1,11 +1,5 @@
-import {
-  consulSettings,
-  defaultAgentConfig,
-  resolveAddresses,
-  withSettings,
-  type AgentConfig,
-  type ConsulSettings,
-} from '@steppe/config';
+import { defaultAgentConfig, resolveAddresses, withSettings, type AgentConfig } from '@steppe/config';
+import { consulSettings, type ConsulSettings } from '@steppe/config/internal';
 
 type Settings = Parameters<typeof withSettings>[1];
 

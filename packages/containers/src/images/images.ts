@@ -1,6 +1,7 @@
 import type { ImageName } from '@steppe/domain/internal';
 import type { Readable } from 'node:stream';
-import { openBelow, openRegular, resolvePath, using } from '@steppe/client/files';
+import { openBelow, resolvePath, using } from '@steppe/client/files';
+import { openRegular } from '@steppe/client/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { abortable, AbortScope } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

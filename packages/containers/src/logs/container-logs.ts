@@ -1,4 +1,5 @@
-import { RotatingFile, type TaskStart } from '@steppe/client';
+import type { TaskStart } from '@steppe/client';
+import { RotatingFile } from '@steppe/client/internal';
 import { recordsDirectory } from '@steppe/client/files';
 import { Backoff, sleep, type Clock, type Logger } from '@steppe/runtime';
 import { errorMessage, nanosecondsToMs, parseRfc3339 } from '@steppe/values';

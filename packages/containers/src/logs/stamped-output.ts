@@ -1,5 +1,6 @@
 import type { FilePosition } from '@steppe/client';
-import { openBelow, readRegularSync, using } from '@steppe/client/files';
+import { openBelow, using } from '@steppe/client/files';
+import { readRegularSync } from '@steppe/client/internal';
 import { basename, dirname } from 'node:path';
 import { timestampAt } from './terminal-decoder.js';
 

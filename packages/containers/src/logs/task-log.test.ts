@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
-import { RotatingFile } from '@steppe/client';
+import { RotatingFile } from '@steppe/client/internal';
 import { createTempDirectory, SeededRandom } from '@steppe/testing';
 import { readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,5 @@
-import type { FilePosition, RotatingFile } from '@steppe/client';
+import type { FilePosition } from '@steppe/client';
+import type { RotatingFile } from '@steppe/client/internal';
 import type { Clock } from '@steppe/runtime';
 import { nanosecondsToMs, parseRfc3339 } from '@steppe/values';
 import { crc32 } from 'node:zlib';

@@ -1,4 +1,4 @@
-import { readTaskDirRecord } from '@steppe/client/files';
+import { readTaskDirRecord } from '@steppe/client/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { basename, dirname } from 'node:path';
 import { containerName } from '../request/names.js';

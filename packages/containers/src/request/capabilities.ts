@@ -1,4 +1,4 @@
-import { DEFAULT_CAPABILITIES } from '@steppe/client';
+import { DEFAULT_CAPABILITIES } from '@steppe/client/internal';
 import { startRefused } from '../errors.js';
 
 /** Those that engines give to every container. */

@@ -1,4 +1,5 @@
-import { resolverText, type AllocContext, type TaskStart } from '@steppe/client';
+import type { AllocContext, TaskStart } from '@steppe/client';
+import { resolverText } from '@steppe/client/internal';
 import { recordsDirectory } from '@steppe/client/files';
 import { compareBytes } from '@steppe/values';
 import { dirname, join } from 'node:path';

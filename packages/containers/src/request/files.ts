@@ -1,5 +1,5 @@
 import type { TaskMount, AllocContext } from '@steppe/client';
-import { namesBelow, recordMountedFile } from '@steppe/client/files';
+import { namesBelow, recordMountedFile } from '@steppe/client/internal';
 import { MAX_TASK_MOUNTS } from '@steppe/domain/internal';
 import { dirname, isAbsolute, join, resolve } from 'node:path';
 import { startRefused } from '../errors.js';

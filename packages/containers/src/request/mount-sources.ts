@@ -1,14 +1,12 @@
-import { OWN_FOLDER } from '@steppe/client';
 import {
-  Directory,
+  isPrivateDirReserved,
   listNamesSync,
   namesBelow,
+  OWN_FOLDER,
   PinnedMounts,
-  resolvePath,
-  using,
-  type ResolvedPath,
-} from '@steppe/client/files';
-import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
+  PRIVATE_DIR,
+} from '@steppe/client/internal';
+import { Directory, resolvePath, using, type ResolvedPath } from '@steppe/client/files';
 import { errorMessage } from '@steppe/values';
 import { basename, dirname, join } from 'node:path';
 import { startRefused } from '../errors.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { resolverText } from '@steppe/client';
+import { resolverText } from '@steppe/client/internal';
 import { hostsFile } from './name-files.js';
 
 const NETWORK = { namespace: '', containerId: 'c1', address: '172.26.64.4', hostname: 'shop' };

@@ -1,4 +1,5 @@
-import { Directory, namesBelow, readRegularSync, resolvePath, using } from '@steppe/client/files';
+import { Directory, resolvePath, using } from '@steppe/client/files';
+import { namesBelow, readRegularSync } from '@steppe/client/internal';
 import { decodeText, errorMessage } from '@steppe/values';
 import { realpathSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { execOptions, rawExecOptions } from '@steppe/client';
+import { execOptions, rawExecOptions } from '@steppe/client/internal';
 import { loadAgentConfig } from '@steppe/config';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { dockerDriver } from '../docker-driver.js';

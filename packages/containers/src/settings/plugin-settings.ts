@@ -1,6 +1,6 @@
 import { isObject } from '@steppe/values/internal';
 import { containersError } from '../errors.js';
-import { DEFAULT_CAPABILITIES } from '@steppe/client';
+import { DEFAULT_CAPABILITIES } from '@steppe/client/internal';
 import { readIsolationSettings } from './isolation-settings.js';
 import { SettingsReader, type Fields } from './settings-reader.js';
 import { durationMs } from './task-settings.js';

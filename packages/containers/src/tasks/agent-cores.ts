@@ -1,4 +1,4 @@
-import { coresText, parseCores } from '@steppe/domain';
+import { coresText, parseCores } from '@steppe/domain/internal';
 
 /**
  * The cores to which the agent is confined, such as `0-3`; empty if it may use all.

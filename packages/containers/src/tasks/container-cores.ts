@@ -1,4 +1,4 @@
-import { coresText } from '@steppe/domain';
+import { coresText } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,11 +1,11 @@
-import { mountOf, requireMounts } from '@steppe/runtime/internal';
+import { makePrivateFolder, mountOf, requireMounts } from '@steppe/runtime/internal';
 import { realpathSync, rmdirSync, symlinkSync } from 'node:fs';
 import { lstat, rmdir, unlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { Directory, openBelow, using } from '@steppe/client/files';
 import { removePath, type CsiHost } from '@steppe/client/internal';
-import { makePrivateFolder, type Clock } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
 import { isDeadMount, MountReader, readMounts } from './mount-table.js';
 import { safeName } from './paths.js';
 

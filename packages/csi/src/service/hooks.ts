@@ -1,4 +1,5 @@
-import { HOOK_ORDER, type AllocationHook, type TaskHook } from '@steppe/client';
+import type { AllocationHook, TaskHook } from '@steppe/client';
+import { HOOK_ORDER } from '@steppe/client/internal';
 import type { LazyCsiService } from './lazy-csi-service.js';
 
 /** Supervises the tasks with a `csi_plugin` block. */

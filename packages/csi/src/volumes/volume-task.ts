@@ -6,7 +6,8 @@ import {
   type TaskMount,
 } from '@steppe/client';
 import { propagationOf, type CsiHost } from '@steppe/client/internal';
-import { volumeName, type Task } from '@steppe/domain';
+import type { Task } from '@steppe/domain';
+import { volumeName } from '@steppe/domain/internal';
 import { hasReadOnlyFlag, isWriteClaim } from '@steppe/domain/csi/internal';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';

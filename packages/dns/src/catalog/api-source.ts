@@ -1,5 +1,5 @@
 import type { TaskApi } from '@steppe/client';
-import { isEvictionRefusal, isHealthyService } from '@steppe/domain/internal';
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
 import * as v from 'valibot';
 import {
@@ -20,7 +20,6 @@ const INSTANCES = v.array(
     Port: v.number(),
     Datacenter: v.string(),
     Tags: v.nullish(v.array(v.string()), []),
-    Status: v.optional(v.string(), ''),
   }),
 );
 
@@ -49,11 +48,9 @@ export class ApiSource implements ServiceSource {
   async instances(namespace: string, name: string, read: BlockingRead): Promise<Versioned<readonly Instance[]>> {
     const path = `/v1/service/${encodeURIComponent(name)}`;
     const { value, index } = await this.#get(path, { namespace, healthy: 'true' }, read);
-    // Servers of earlier releases ignore `healthy`, but know the status of services with the provider `consul`.
-    const healthy = v.parse(INSTANCES, value).filter(({ Status }) => Status === '' || isHealthyService(Status));
     return {
       index,
-      value: healthy.map((each) => ({
+      value: v.parse(INSTANCES, value).map((each) => ({
         address: each.Address,
         port: each.Port,
         datacenter: each.Datacenter,

@@ -1,15 +1,13 @@
 import { isHealthyService, serviceHealth, withoutSpared } from '@steppe/domain/internal';
+import type { StateSnapshot, StateStore, WatchTarget } from '@steppe/state';
 import {
   NODES,
+  SERVICE_EXISTENCE,
   SERVICE_INSTANCES,
   serviceKey,
   SERVICES,
   type ServiceRow,
-  type StateSnapshot,
-  type StateStore,
-  type WatchTarget,
-} from '@steppe/state';
-import { SERVICE_EXISTENCE } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import {
   WAIT_MS,
   type BlockingRead,

@@ -1,4 +1,5 @@
-import { PROCESSES, processId, type ProcessId } from '@steppe/runtime';
+import type { ProcessId } from '@steppe/runtime';
+import { PROCESSES, processId } from '@steppe/runtime/internal';
 import { readdir, readFile, readlink } from 'node:fs/promises';
 
 /**

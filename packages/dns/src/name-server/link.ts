@@ -1,5 +1,5 @@
-import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger, type Random } from '@steppe/runtime';
-import { raceDeadline, spawnHelper } from '@steppe/runtime/internal';
+import { programFile, type Clock, type Logger, type Random } from '@steppe/runtime';
+import { makePrivateFolder, raceDeadline, SocketFolder, spawnHelper } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
 import { NameServer } from './name-server.js';

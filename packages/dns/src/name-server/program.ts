@@ -1,7 +1,7 @@
 // Process that holds port 53 for the tasks of a node, so that they resolve names without their agent. It ends when it has
 // neither an agent nor a task. Its argument is the directory of its socket.
-import { isSameProcess, sleep, SystemClock, SystemRandom, type ProcessId } from '@steppe/runtime';
-import { closeInheritableDescriptors } from '@steppe/runtime/internal';
+import { sleep, SystemClock, SystemRandom, type ProcessId } from '@steppe/runtime';
+import { closeInheritableDescriptors, isSameProcess } from '@steppe/runtime/internal';
 import { existsSync, rmSync } from 'node:fs';
 import { createServer, type Socket } from 'node:net';
 import { findTaskProcess } from './find-task.js';

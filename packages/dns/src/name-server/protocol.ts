@@ -1,6 +1,6 @@
 // The messages between an agent and the name server of its tasks. That process outlives upgrades, so fields and kinds may
 // be added, but not changed. Each side ignores the messages that it cannot decode.
-import { jsonLine, jsonLines } from '@steppe/runtime';
+import { jsonLine, jsonLines } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 import * as v from 'valibot';
 

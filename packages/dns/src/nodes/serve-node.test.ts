@@ -1,16 +1,10 @@
 import { expect, jest, test } from '@jest/globals';
-import { secretDigest, type Node, type StoredService } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { secretDigest, type StoredService } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
-import {
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  MemoryEngine,
-  NODE_SECRETS,
-  NODES,
-  SERVICE_INSTANCES,
-  SERVICES,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { NODE_SECRETS, NODES, SERVICE_INSTANCES, SERVICES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { instance } from '../testing/example-zone.js';
 import type { ServicesRequest } from './get-services.js';

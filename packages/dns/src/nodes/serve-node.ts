@@ -1,7 +1,6 @@
-import { isSameDigest, secretDigest } from '@steppe/domain';
-import { isIngress } from '@steppe/domain/internal';
-import { NODE_SECRETS, NODES, type StateStore } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
+import { isIngress, isSameDigest, secretDigest } from '@steppe/domain/internal';
+import type { StateStore } from '@steppe/state';
+import { NODE_SECRETS, NODES, REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import type { ServiceSource } from '../catalog/service-source.js';
 import { StateSource } from '../catalog/state-source.js';

@@ -6,8 +6,8 @@ import {
   parseGoDuration,
   parseRfc3339,
   Secret,
-  ZERO_TIME_NS,
 } from '@steppe/values';
+import { ZERO_TIME_NS } from '@steppe/values/internal';
 import { isBase64 } from '../wire/base64.js';
 import {
   readBool,

@@ -1,4 +1,5 @@
-import { parseHcl1, syntaxError, type Hcl1Object, type Hcl1SyntaxDetail } from '@steppe/hcl';
+import { parseHcl1, type Hcl1Object } from '@steppe/hcl';
+import { syntaxError, type Hcl1SyntaxDetail } from '@steppe/hcl/internal';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { readBlock, type BlockRule, type JsonBlock } from '../specification/block-reader.js';
 import { textKey, VOLUME_RULE } from '../volume/volume-rule.js';

@@ -1,5 +1,5 @@
-import type { Hcl1SyntaxDetail } from '@steppe/hcl';
-import type { SteppeError, ValuesErrorDetail } from '@steppe/values';
+import type { Hcl1SyntaxDetail } from '@steppe/hcl/internal';
+import type { ValuesErrorDetail } from '@steppe/values/internal';
 
 /** Error codes of this package. */
 export type DomainErrorDetail =
@@ -16,5 +16,3 @@ export type DomainErrorDetail =
   | { readonly code: 'FIELD_UNSUPPORTED'; readonly path: string }
   /** A JSON value has the wrong type; the message names field and type as Go does. */
   | { readonly code: 'WIRE_INVALID'; readonly field: string };
-
-export type DomainError = SteppeError<DomainErrorDetail>;

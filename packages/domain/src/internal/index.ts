@@ -3,22 +3,28 @@
  * @packageDocumentation
  */
 export { deliveryProblems, MAX_MESSAGE_BYTES, scalingProblem, sentSize } from '../job/checks/registration.js';
-export { FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
-export type { FailedMetric } from '../allocation/alloc-metric.js';
+export { ALLOC_METRIC_WIRE, FAILED_METRIC_WIRE } from '../allocation/alloc-metric.js';
+export type { AllocMetric, FailedMetric, NodeScore } from '../allocation/alloc-metric.js';
 export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-cause.js';
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
 export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '../allocation/preemption-visibility.js';
-export { STORED_EVALUATION_WIRE } from '../evaluation/evaluation.js';
+export {
+  CORE_NAMESPACE,
+  CORE_PRIORITY,
+  EVALUATION_WIRE,
+  isTerminalEvaluation,
+  STORED_EVALUATION_WIRE,
+} from '../evaluation/evaluation.js';
 export { DISK_PRESSURE_ATTRIBUTE, DISK_PRESSURE_PREFIX, hasDiskPressure } from '../node/disk-pressure.js';
 export { OLDEST_ETCD } from '../node/oldest-etcd.js';
 export { RESTART_NOTICE } from '../node/planned-restart.js';
 export type { NodeAccess, RestartGrant, RestartLink, RestartLoss } from '../node/planned-restart.js';
 export { isUnheard, UNHEARD_DESCRIPTION } from '../node/unheard-node.js';
-export { drainDeadlineMs } from '../node/drain-deadline.js';
+export { drainDeadlineMs, isDrainForced } from '../node/drain-deadline.js';
 export { SCHEDULING_ELIGIBILITIES } from '../node/node-status.js';
-export { VERSION_TAG_WIRE } from '../job/job.js';
+export { sameSpecification, VERSION_TAG_WIRE } from '../job/job.js';
 export { isCredentialVariable } from '../values/redaction.js';
-export { LOCK_WIRE } from '../variable/variable.js';
+export { encodeVariable, LOCK_WIRE } from '../variable/variable.js';
 export type {
   DiskQuery,
   HeldIdentity,
@@ -73,8 +79,8 @@ export type { JsonSchema, JsonType, ObjectSchema, Shape, WireShape } from '../wi
 export { absent, computed, field, nested, optionalField, sharedFields } from '../wire/computed-object.js';
 export { CSI_INFO_JSON, CSI_TOPOLOGY_JSON } from '../wire/csi-plugin.js';
 export { NODE_JSON, NODE_STUB_JSON } from '../wire/node.js';
-export { TASK_STATE_JSON } from '../wire/task-states.js';
-export { MEMBER_JSON, MEMBER_STATUS } from '../member/member.js';
+export { encodeTaskStates, TASK_STATE_JSON } from '../wire/task-states.js';
+export { MEMBER_JSON, MEMBER_STATUS, ZERO_MEMBER } from '../member/member.js';
 export { ACL_POLICY_WIRE } from '../acl/acl-policy.js';
 export { ACL_ROLE_WIRE } from '../acl/acl-role.js';
 export { ACL_TOKEN_WIRE, ONE_TIME_TOKEN_WIRE } from '../acl/acl-token.js';
@@ -140,7 +146,7 @@ export { MAX_IMPORT_BYTES } from '../job/import-limit.js';
 export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth, withoutSpared } from '../service/service-health.js';
 export { volumeStampOf } from '../volume/volume-stamp.js';
-export { STORED_VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
+export { STORED_VOLUME_CLAIM_WIRE, VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
 export {
   ADMISSION_PATH,
@@ -152,7 +158,7 @@ export {
 export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
-export { compareVersionTexts } from '../values/version.js';
+export { compareVersionTexts, parseVersion, parseVersionRange } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { steppeVersionIn, UNNAMED_VERSION, versionRefusal } from '../member/oldest-peer.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
@@ -163,8 +169,15 @@ export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps
 export { BACKUPS_NAMESPACE } from '../apps/backups-namespace.js';
 export { INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
-export { parseRollback, rollbackSuffix } from '../deployment/deployment.js';
-export { distinctCapabilities } from '../volume/dynamic-volume.js';
+export {
+  DEPLOYMENT_TEXTS,
+  DEPLOYMENT_WIRE,
+  isActiveDeployment,
+  isCanarying,
+  parseRollback,
+  rollbackSuffix,
+} from '../deployment/deployment.js';
+export { distinctCapabilities, DYNAMIC_VOLUME_WIRE } from '../volume/dynamic-volume.js';
 export { parseAppVolume } from '../volume/app-volume-name.js';
 export {
   DEFAULT_SHARE,
@@ -215,7 +228,7 @@ export { ingressTagProblems } from '../ingress-tags/job-problems.js';
 export { costBudgetOf, OVER_BUDGET } from '../ingress-tags/load.js';
 export type { Matcher } from '../ingress-tags/rule.js';
 export { staticPortsOf } from '../job/static-ports.js';
-export { encodeNamespace } from '../namespace/namespace.js';
+export { DEFAULT_NAMESPACE, encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';
 export {
   COPY_NOTICE,
@@ -227,7 +240,12 @@ export {
 } from '../node/node-notices.js';
 export { INNER_ADDRESS_TAG, OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, outerEndpoint } from '../node/outer-address.js';
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
-export { encodeSchedulerConfiguration, SAFEGUARDS_WIRE } from '../scheduling/scheduler-configuration.js';
+export {
+  DEFAULT_SCHEDULER_CONFIGURATION,
+  encodeSchedulerConfiguration,
+  SAFEGUARDS_WIRE,
+  SCHEDULER_ALGORITHMS,
+} from '../scheduling/scheduler-configuration.js';
 export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';
 export type { AddressChanges } from '../node/machine-addresses.js';
 export {
@@ -238,3 +256,62 @@ export {
   privatePortsProblem,
 } from '../job/private-ports.js';
 export { isSshDestination } from '../member/ssh-destination.js';
+export { ALLOCATED_RESOURCES_WIRE, allPortsOf, portsOfNetworks, totalsOf } from '../allocation/allocated-resources.js';
+export type { AllocatedResources, ResourceTotals } from '../allocation/allocated-resources.js';
+export {
+  ALLOCATION_WIRE,
+  allocationIndex,
+  allocationName,
+  isClientTerminal,
+  isServerTerminal,
+  isTerminalAllocation,
+} from '../allocation/allocation.js';
+export type { DesiredTransition, NetworkStatus, RescheduleEvent, RescheduleTracker } from '../allocation/allocation.js';
+export { withTransition } from '../allocation/desired-transition.js';
+export type { GroupDeployment } from '../deployment/deployment.js';
+export { DESIRED_UPDATES_WIRE } from '../evaluation/desired-updates.js';
+export type { DesiredUpdates } from '../evaluation/desired-updates.js';
+export { canonicalReadJob } from '../job/canonical-job.js';
+export { changeProblem } from '../job/checks/changes.js';
+export { problemText } from '../job/checks/problem-text.js';
+export { jobWarnings, warningText } from '../job/checks/warnings.js';
+export type { Affinity, Constraint, Spread } from '../job/constraint.js';
+export { encodeLaunch, nextLaunch } from '../job/cron/next-launch.js';
+export { jobDiffSteps } from '../job/diff/job-diff.js';
+export { splitFlag } from '../job/file/variable-values.js';
+export { jobStatus } from '../job/job-status.js';
+export type { JobStatus } from '../job/job.js';
+export { isLaunchedOnly, PERIODIC_WIRE } from '../job/launches.js';
+export type { DisconnectStrategy, MigrateStrategy, ReschedulePolicy, UpdateStrategy } from '../job/policies.js';
+export { NETWORK_WIRE } from '../job/resources.js';
+export type { EphemeralDisk, JobNetwork } from '../job/resources.js';
+export { SCALING_WIRE } from '../job/scaling.js';
+export type { ScalingPolicy } from '../job/scaling.js';
+export type { ServiceCheck } from '../job/service.js';
+export { API_AUDIENCE, DEFAULT_IDENTITY, identitiesOf } from '../job/task-identities.js';
+export { volumeName } from '../job/volumes.js';
+export type { VolumeMount, VolumeRequest } from '../job/volumes.js';
+export { parseNamespaceHcl } from '../namespace/parse-namespace-hcl.js';
+export { coresText, parseCores } from '../node/core-list.js';
+export { ALL_NODE_POOL, BUILT_IN_NODE_POOLS, DEFAULT_NODE_POOL } from '../node/node-pool.js';
+export type { DrainStatus } from '../node/node-status.js';
+export type { DrainRecord, DrainStrategy } from '../node/node.js';
+export { parseNodePoolHcl } from '../node/parse-node-pool-hcl.js';
+export { isNoOp } from '../plan/plan.js';
+export { AUTOPILOT_CONFIGURATION_WIRE, DEFAULT_AUTOPILOT_CONFIGURATION } from '../servers/autopilot-configuration.js';
+export type { AutopilotConfiguration } from '../servers/autopilot-configuration.js';
+export { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from '../service/service-registration.js';
+export type { ServiceRegistration } from '../service/service-registration.js';
+export type { StoredService } from '../service/stored-service.js';
+export { isSameDigest, secretDigest } from '../values/secret-digest.js';
+export type { VersionRange } from '../values/version.js';
+export { parseVariableHcl } from '../variable/parse-variable-hcl.js';
+export type { VariableSpecification } from '../variable/parse-variable-hcl.js';
+export { itemsProblem, pathProblem } from '../variable/variable-problems.js';
+export type { VariableItems, VariableLock, VariableMetadata } from '../variable/variable.js';
+export type { DynamicVolume } from '../volume/dynamic-volume.js';
+export { parseVolumeHcl } from '../volume/parse-volume-hcl.js';
+export type { VolumeClaim } from '../volume/volume-claim.js';
+export { encodeAllocation } from '../wire/allocation.js';
+export { encodeTimestamp, GO_ZERO_TIME_MS } from '../wire/timestamp.js';
+export { anyMap, textList, textMap, unixNanoseconds, wireSchema } from '../wire/wire-schema.js';

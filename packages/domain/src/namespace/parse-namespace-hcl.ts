@@ -1,4 +1,5 @@
-import { parseHcl1, syntaxError } from '@steppe/hcl';
+import { parseHcl1 } from '@steppe/hcl';
+import { syntaxError } from '@steppe/hcl/internal';
 import { readBlock, type BlockRule } from '../specification/block-reader.js';
 import { NAMESPACE_WIRE, type Namespace } from './namespace.js';
 

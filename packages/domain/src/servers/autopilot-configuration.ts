@@ -1,5 +1,4 @@
-import { quote } from '@steppe/values';
-import { formatDurationMs } from '@steppe/values/internal';
+import { formatDurationMs, quote } from '@steppe/values/internal';
 import { duration, fieldInvalid, flag, integer, wireSchema, type WireField, type WireOf } from '../wire/wire-schema.js';
 
 /** The region's settings for its servers, `/v1/operator/autopilot/configuration`. */

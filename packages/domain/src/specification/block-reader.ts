@@ -1,4 +1,5 @@
-import { syntaxError, type Hcl1Entry, type Hcl1Object } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Object } from '@steppe/hcl';
+import { syntaxError } from '@steppe/hcl/internal';
 import { goQuote } from '@steppe/values';
 import { readValue, unwrapBlock, type ValueKind } from './hcl-values.js';
 

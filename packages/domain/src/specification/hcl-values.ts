@@ -1,4 +1,5 @@
-import { syntaxError, type Hcl1Entry, type Hcl1Value, type Position } from '@steppe/hcl';
+import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
+import { syntaxError } from '@steppe/hcl/internal';
 import { goQuote, parseGoDuration } from '@steppe/values';
 import { parseStorageSize } from '../values/byte-size.js';
 

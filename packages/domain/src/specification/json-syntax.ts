@@ -1,5 +1,4 @@
-import type { Hcl1SyntaxDetail } from '@steppe/hcl';
-import { parseJsonDocument } from '@steppe/hcl/internal';
+import { parseJsonDocument, type Hcl1SyntaxDetail } from '@steppe/hcl/internal';
 import { isSteppeError, type SteppeError } from '@steppe/values';
 
 /**

@@ -1,5 +1,5 @@
-import { quote, SteppeError } from '@steppe/values';
-import { formatDurationMs } from '@steppe/values/internal';
+import { SteppeError } from '@steppe/values';
+import { formatDurationMs, quote } from '@steppe/values/internal';
 import type { DomainErrorDetail } from '../errors/errors.js';
 import {
   duration,

@@ -43,4 +43,4 @@ export type DynamicVolume = WireOf<typeof DYNAMIC_VOLUME_WIRE>;
 
 export const VOLUME_STEPS = ['create', 'keep', 'delete'] as const;
 /** The pending operation of a node on a volume. `keep` means that it has been created. */
-export type VolumeStep = (typeof VOLUME_STEPS)[number];
+type VolumeStep = (typeof VOLUME_STEPS)[number];

@@ -1,4 +1,5 @@
-import { compareBytes, quote } from '@steppe/values';
+import { compareBytes } from '@steppe/values';
+import { quote } from '@steppe/values/internal';
 
 interface Named {
   /** In JSON. */

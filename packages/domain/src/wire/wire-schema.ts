@@ -1,12 +1,5 @@
-import {
-  encodeJson,
-  encodeNumber,
-  msToNanoseconds,
-  parseGoDuration,
-  quote,
-  sortedKeys,
-  SteppeError,
-} from '@steppe/values';
+import { encodeJson, msToNanoseconds, parseGoDuration, SteppeError } from '@steppe/values';
+import { encodeNumber, quote, sortedKeys } from '@steppe/values/internal';
 import type { DomainErrorDetail } from '../errors/errors.js';
 import { isBase64 } from './base64.js';
 import { indexForReading, indexForWriting, type ReadIndex, type WriteIndex } from './field-indexes.js';

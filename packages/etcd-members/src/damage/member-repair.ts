@@ -1,5 +1,6 @@
 import type { Clock, Logger } from '@steppe/runtime';
-import type { EngineFault, EtcdMembership } from '@steppe/state';
+import type { EngineFault } from '@steppe/state';
+import type { EtcdMembership } from '@steppe/state/internal';
 import { SteppeError } from '@steppe/values';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';

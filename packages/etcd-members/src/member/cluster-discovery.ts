@@ -1,5 +1,5 @@
 import type { Clock, Logger, Random } from '@steppe/runtime';
-import type { EtcdMember } from '@steppe/state';
+import type { EtcdMember } from '@steppe/state/internal';
 import { SteppeError } from '@steppe/values';
 import { peerUrl, serverIdOf } from './etcd-arguments.js';
 import { nextBootstrapStep, type Peer } from './bootstrap.js';

@@ -1,6 +1,7 @@
 import { Deferred } from '@steppe/runtime';
 import { Duty, untilBeatMs } from '@steppe/runtime/internal';
-import { EtcdMembership, type EngineFault, type EtcdMemberStatus } from '@steppe/state';
+import type { EngineFault } from '@steppe/state';
+import { EtcdMembership, type EtcdMemberStatus } from '@steppe/state/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isDeepStrictEqual } from 'node:util';
 import { MemberRepair } from '../damage/member-repair.js';

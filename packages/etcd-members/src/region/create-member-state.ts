@@ -3,7 +3,6 @@ import {
   createEtcdState,
   LmdbEngine,
   SingleServerLeadership,
-  storagePeerNeeded,
   type EtcdStateOptions,
   type ServerState,
   type ServerStateDeps,
@@ -11,6 +10,7 @@ import {
   type StoragePeer,
   type StoragePeers,
 } from '@steppe/state';
+import { storagePeerNeeded } from '@steppe/state/internal';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
 import { reserveFor } from '../member/etcd-arguments.js';
 import { LocalMember } from '../member/local-member.js';

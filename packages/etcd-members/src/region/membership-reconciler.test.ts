@@ -1,6 +1,6 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import { EtcdMembership, type EtcdMember } from '@steppe/state';
+import { EtcdMembership, type EtcdMember } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { peerUrl } from '../member/etcd-arguments.js';
 import type { KnownServer } from '../member/known-server.js';

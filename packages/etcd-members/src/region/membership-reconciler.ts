@@ -1,13 +1,7 @@
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { Duty, retry } from '@steppe/runtime/internal';
-import {
-  EtcdMembership,
-  storagePeerNeeded,
-  type EtcdMember,
-  type EtcdMemberStatus,
-  type StoragePeer,
-  type StoragePeers,
-} from '@steppe/state';
+import type { StoragePeer, StoragePeers } from '@steppe/state';
+import { EtcdMembership, storagePeerNeeded, type EtcdMember, type EtcdMemberStatus } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import type { MemberReport } from '../member/bootstrap.js';
 import { peerUrl, serverIdOf } from '../member/etcd-arguments.js';

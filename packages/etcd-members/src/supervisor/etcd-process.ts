@@ -1,6 +1,6 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
-import { Backoff, isSameProcess, processId, sleep, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
-import { SerialQueue, startProgram, titledShell } from '@steppe/runtime/internal';
+import { Backoff, sleep, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
+import { isSameProcess, processId, SerialQueue, startProgram, titledShell } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { ChildProcess } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';

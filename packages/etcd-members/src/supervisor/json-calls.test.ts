@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { Deferred, jsonLine } from '@steppe/runtime';
+import { Deferred } from '@steppe/runtime';
+import { jsonLine } from '@steppe/runtime/internal';
 import { SimClock } from '@steppe/testing';
 import { Duplex } from 'node:stream';
 import { JsonCalls, noCalls, type Handle } from './json-calls.js';

@@ -1,5 +1,5 @@
-import { jsonLine, jsonLines, type Clock } from '@steppe/runtime';
-import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
+import type { Clock } from '@steppe/runtime';
+import { jsonLine, jsonLines, peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Duplex } from 'node:stream';
 

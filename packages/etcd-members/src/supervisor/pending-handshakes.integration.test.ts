@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { jsonLine } from '@steppe/runtime';
+import { jsonLine } from '@steppe/runtime/internal';
 import { ownLoopbackHost, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { once } from 'node:events';

@@ -1,5 +1,5 @@
-import { makePrivateFolder, programFile, SocketFolder, type Clock, type Logger } from '@steppe/runtime';
-import { rateLimitedLogger, spawnHelper } from '@steppe/runtime/internal';
+import { programFile, type Clock, type Logger } from '@steppe/runtime';
+import { makePrivateFolder, rateLimitedLogger, SocketFolder, spawnHelper } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { connect, type Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,4 +1,4 @@
-import { checkCertificateNames } from '@steppe/rpc';
+import { checkCertificateNames } from '@steppe/rpc/internal';
 import type { Clock } from '@steppe/runtime';
 import { peerTimers } from '@steppe/runtime/internal';
 import { trustAnchors } from '@steppe/runtime/tls/internal';

@@ -1,7 +1,7 @@
 import { decodeJson, lenient } from '@steppe/domain/decoding/internal';
 import { PeerTrust } from '@steppe/rpc/internal';
-import { jsonLine, sleep, type Clock, type LogFields } from '@steppe/runtime';
-import { retry } from '@steppe/runtime/internal';
+import { sleep, type Clock, type LogFields } from '@steppe/runtime';
+import { jsonLine, retry } from '@steppe/runtime/internal';
 import { allowPartialChains } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';
 import { rmSync } from 'node:fs';

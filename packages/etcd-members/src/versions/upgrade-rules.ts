@@ -1,5 +1,4 @@
-import { OLDEST_ETCD } from '@steppe/domain/internal';
-import { parseVersion } from '@steppe/domain';
+import { OLDEST_ETCD, parseVersion } from '@steppe/domain/internal';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 

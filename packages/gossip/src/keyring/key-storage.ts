@@ -34,8 +34,7 @@ export class KeyringFile implements KeyStorage {
       text = decodeAsciiText(readFileSync(this.#path));
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-      if (isSteppeError(error, 'ENCODING_INVALID'))
-        throw this.#invalid(`does not hold a list of keys: ${REMEDY}`);
+      if (isSteppeError(error, 'ENCODING_INVALID')) throw this.#invalid(`does not hold a list of keys: ${REMEDY}`);
       throw this.#invalid(`cannot be read: ${errorMessage(error)}`, error);
     }
     const keys = parseKeys(text);

@@ -31,7 +31,7 @@ export interface TransportHandlers {
 
 /**
  * The network as seen by the protocol: unreliable datagrams and reliable streams on one port. `NetTransport` uses UDP
- * and TCP, `SimNetwork` (`@steppe/gossip/testing`) is simulated.
+ * and TCP, `SimNetwork` (`@steppe/gossip/simulation`) is simulated.
  */
 export interface Transport {
   /** Binds the address. @throws GOSSIP_LISTEN_FAILED with the protocol and the address */

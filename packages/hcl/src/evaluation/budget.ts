@@ -14,7 +14,7 @@ export interface BudgetLimits {
   readonly dynamicBlocks: number;
 }
 
-export const DEFAULT_LIMITS: BudgetLimits = {
+const DEFAULT_LIMITS: BudgetLimits = {
   steps: 5_000_000,
   textLength: 4 * 1024 * 1024,
   totalTextLength: 32 * 1024 * 1024,

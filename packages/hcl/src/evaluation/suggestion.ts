@@ -1,4 +1,4 @@
-import { editDistance } from '@steppe/values';
+import { editDistance } from '@steppe/values/internal';
 
 /** Returns the first name that is fewer than three edits away from the given one. */
 export function similarName(given: string, names: Iterable<string>): string | undefined {

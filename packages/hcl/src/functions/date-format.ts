@@ -1,4 +1,4 @@
-import { MONTHS, WEEKDAYS } from '@steppe/values';
+import { MONTHS, WEEKDAYS } from '@steppe/values/internal';
 import { FunctionError } from './hcl-function.js';
 
 /** A wall-clock time with its zone offset. */

@@ -1,12 +1,12 @@
 import {
   allows,
-  callerLabel,
   type Acl,
   type AclCheck,
   type CallerWatch,
   type ResolvedCaller,
   type TokenResolver,
 } from '@steppe/acl';
+import { callerLabel } from '@steppe/acl/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { apiError } from '../errors/api-error.js';

@@ -1,5 +1,5 @@
 import type { Acl, AclCheck, AclResource, PlainCheckName } from '@steppe/acl';
-import { DEFAULT_NAMESPACE } from '@steppe/domain';
+import { DEFAULT_NAMESPACE } from '@steppe/domain/internal';
 import type { PathParameters } from '../request/path-parameters.js';
 import type { Query } from '../request/query.js';
 

@@ -1,4 +1,5 @@
-import { ACLS_DISABLED_TOKEN, ANONYMOUS_TOKEN, callerLabel, type ResolvedCaller } from '@steppe/acl';
+import type { ResolvedCaller } from '@steppe/acl';
+import { ACLS_DISABLED_TOKEN, ANONYMOUS_TOKEN, callerLabel } from '@steppe/acl/internal';
 import type { ApiCall } from '../request/api-call.js';
 
 /** Whose share a request uses. */

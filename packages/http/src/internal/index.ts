@@ -55,3 +55,18 @@ export { flagParameter } from '../request/flag-parameter.js';
 export { encodePageToken } from '../request/page-token.js';
 export { MountedRoutes } from '../routing/mounted-routes.js';
 export { samplePath } from '../hosting/express-layers.js';
+export {
+  AGENT_READ,
+  AGENT_WRITE,
+  anyOf,
+  namespaceOf,
+  NODE_READ,
+  NODE_WRITE,
+  OPERATOR_READ,
+  OPERATOR_WRITE,
+  requirementOf,
+} from '../access/acl-rule.js';
+export { permissionsOf } from '../access/route-permissions.js';
+export type { ApiDocument } from '../openapi/api-document.js';
+export { AUTHORITATIVE, ONLY_LEADER_OF_REGION, SERVER_OF_REGION } from '../routing/answered-by.js';
+export { CHOSEN_BY_HANDLER } from '../routing/contracts.js';

@@ -1,4 +1,4 @@
-import { opensslCiphers } from '@steppe/config';
+import { opensslCiphers } from '@steppe/config/internal';
 import { trustAnchors } from '@steppe/runtime/tls/internal';
 import { decodeAsciiText, errorMessage, SteppeError } from '@steppe/values';
 import { fileProblem } from '@steppe/values/internal';

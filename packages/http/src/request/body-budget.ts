@@ -1,4 +1,5 @@
-import { ANONYMOUS_TOKEN, callerLabel, type ResolvedCaller } from '@steppe/acl';
+import type { ResolvedCaller } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerLabel } from '@steppe/acl/internal';
 import { apiError } from '../errors/api-error.js';
 
 const MIB = 1_024 * 1_024;

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ANONYMOUS_TOKEN, callerOfToken, DENY_ALL_ACL } from '@steppe/acl';
+import { DENY_ALL_ACL } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken } from '@steppe/acl/internal';
 import { sleep } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import type { ReceivedCall } from './api-call.js';

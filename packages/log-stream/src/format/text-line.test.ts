@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import type { LogFields, RecordLevel } from '@steppe/runtime';
-import { fieldsFromPairs } from '../record/fields-from-pairs.js';
 import { LogDuration } from '../record/log-duration.js';
 import type { LogField } from '../record/log-record.js';
 import { LocalTime } from './local-time.js';
@@ -126,12 +125,6 @@ describe('text line', () => {
     expect(rendered('')).toBe('""');
     expect(format({ message: 'm', fields: { out: 'a\nb\n' } })).toBe(
       '2031-05-06T07:08:09.123Z [INFO]  m:\n  out=\n  | a\n  | b\n  \n',
-    );
-  });
-
-  test('names a last value without a key', () => {
-    expect(format({ message: 'm', fields: fieldsFromPairs('a', 1, 'lonely one') })).toBe(
-      '2031-05-06T07:08:09.123Z [INFO]  m: a=1 EXTRA_VALUE_AT_END="lonely one"\n',
     );
   });
 

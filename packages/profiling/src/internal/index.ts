@@ -4,9 +4,11 @@
  */
 export { profileHeaders } from '../http/profile-headers.js';
 export { cpuProfile } from '../cpu/cpu-profile.js';
-export { describeFormat } from '../format/profile-format.js';
+export { describeFormat, parseProfileFormat } from '../format/profile-format.js';
 export { heapSamples } from '../heap/heap-samples.js';
 export type { SampledHeapNode } from '../heap/heap-samples.js';
 export { SourceMap } from '../stack/source-map.js';
 export { anySourceMap } from '../stack/source-positions.js';
 export { StackTotals } from '../stack/stack-totals.js';
+export { flameGraphPage } from '../format/flame-graph-page.js';
+export { parseProfileInteger } from '../profiler/profile-integer.js';

@@ -1,5 +1,5 @@
-import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
-import { withChecks } from '@steppe/http/internal';
+import { LEADER_OF_REGION } from '@steppe/http';
+import { AUTHORITATIVE, withChecks } from '@steppe/http/internal';
 import { defineResource } from '../resource.js';
 import { MANAGE } from '../shared/permissions.js';
 import { aclContract } from './acl-contract.js';

@@ -1,10 +1,11 @@
 import { explain, parseCheck, type AclCheck, type AclResource, type Explanation, type NamedPolicy } from '@steppe/acl';
 import { portableRules } from '@steppe/acl/internal';
 import type { AclToken } from '@steppe/domain';
-import { json, Query, requirementOf, type ApiRequest, type Reply, type Requirement } from '@steppe/http';
-import type { MountedRoutes } from '@steppe/http/internal';
-import { roleByName } from '@steppe/region';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type StateReader, type StateStore } from '@steppe/state';
+import { json, Query, type ApiRequest, type Reply, type Requirement } from '@steppe/http';
+import { requirementOf, type MountedRoutes } from '@steppe/http/internal';
+import { roleByName } from '@steppe/region/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
 import { MANAGE } from '../shared/permissions.js';
 import { aclError } from './errors.js';
 import { EXPLAIN_BODY } from './requests.js';

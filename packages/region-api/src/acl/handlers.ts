@@ -2,7 +2,14 @@ import type { AclResource } from '@steppe/acl';
 import { encodeAclToken } from '@steppe/domain';
 import type { MountedRoutes } from '@steppe/http/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
-import type { AclBootstrap, AclPolicies, AclRoles, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
+import type {
+  AclBootstrap,
+  AclPolicies,
+  AclRoles,
+  AclTokens,
+  OneTimeTokens,
+  StateReads,
+} from '@steppe/region/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import type { ACL_API } from './contract.js';

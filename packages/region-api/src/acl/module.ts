@@ -3,8 +3,19 @@ import { isAuthoritative, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AclResource } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http/internal';
-import { AclBootstrap, AclPolicies, AclRoles, AclTokenGc, AclTokens, OneTimeTokens, StateReads } from '@steppe/region';
-import { BootstrapRecord, EVENT_SOURCES, findBootstrapFiles, type BootstrapFiles } from '@steppe/region/internal';
+import {
+  AclBootstrap,
+  AclPolicies,
+  AclRoles,
+  AclTokenGc,
+  AclTokens,
+  BootstrapRecord,
+  EVENT_SOURCES,
+  findBootstrapFiles,
+  OneTimeTokens,
+  StateReads,
+  type BootstrapFiles,
+} from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { msToNanoseconds } from '@steppe/values';

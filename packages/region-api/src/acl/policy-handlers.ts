@@ -1,8 +1,8 @@
 import { encodeRules, parsePolicy } from '@steppe/acl';
 import { encodeAclPolicy, encodeAclPolicyStub, isUuid, type AclPolicy } from '@steppe/domain';
 import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import { ownPolicyNames, type AclPolicies, type StateReads } from '@steppe/region';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
+import { ownPolicyNames, type AclPolicies, type StateReads } from '@steppe/region/internal';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';

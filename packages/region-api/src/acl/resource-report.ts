@@ -1,7 +1,8 @@
 import type { AclResource } from '@steppe/acl';
 import { storedResourceRules } from '@steppe/acl/internal';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import { ACL_POLICIES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ACL_POLICIES } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 
 interface ResourceReportDeps {

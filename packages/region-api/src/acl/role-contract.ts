@@ -1,5 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
-import { AUTHORITATIVE, LEADER_OF_REGION } from '@steppe/http';
+import { LEADER_OF_REGION } from '@steppe/http';
+import { AUTHORITATIVE } from '@steppe/http/internal';
 import { listOf, PREFIX } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';

@@ -1,7 +1,8 @@
 import { encodeAclRole, type AclRole } from '@steppe/domain';
 import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import { ownRoleIds, roleByName, type AclRoles, type StateReads } from '@steppe/region';
-import { ACL_ROLES, type StateReader, type WatchTarget } from '@steppe/state';
+import { ownRoleIds, roleByName, type AclRoles, type StateReads } from '@steppe/region/internal';
+import type { StateReader, WatchTarget } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state/internal';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';

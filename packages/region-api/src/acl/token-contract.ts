@@ -1,5 +1,6 @@
 import type { AgentConfig } from '@steppe/config';
-import { CHOSEN_BY_HANDLER, defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION } from '@steppe/http';
+import { CHOSEN_BY_HANDLER } from '@steppe/http/internal';
 import { INTEGER, listOf, objectOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';

@@ -1,11 +1,5 @@
-import {
-  encodeAclToken,
-  encodeAclTokenStub,
-  encodeOneTimeToken,
-  isSameDigest,
-  secretDigest,
-  type AclToken,
-} from '@steppe/domain';
+import { encodeAclToken, encodeAclTokenStub, encodeOneTimeToken, type AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import {
   apiError,
   empty,
@@ -15,16 +9,9 @@ import {
   type Reply,
   type RouteHandlers,
 } from '@steppe/http';
-import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region';
-import {
-  ACL_ROLES,
-  ACL_TOKENS,
-  creationOrder,
-  type StateReader,
-  type StateStore,
-  type WatchTarget,
-} from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region/internal';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { ACL_ROLES, ACL_TOKENS, creationOrder, listSteps } from '@steppe/state/internal';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,14 +1,6 @@
-import {
-  ALLOCATION_WIRE,
-  encodeAllocation,
-  encodeTaskStates,
-  JOB_WIRE,
-  type Allocation,
-  type Job,
-} from '@steppe/domain';
-import { redactAllocation } from '@steppe/domain/internal';
-import { jobOfAllocation } from '@steppe/region';
-import { allocationProblem } from '@steppe/region/internal';
+import { JOB_WIRE, type Allocation, type Job } from '@steppe/domain';
+import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, redactAllocation } from '@steppe/domain/internal';
+import { allocationProblem, jobOfAllocation } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';
 import { encodeProblem, NOT_IN_STUB } from './schemas.js';
 

@@ -1,6 +1,7 @@
 import type { Allocation } from '@steppe/domain';
-import { jobOfAllocation } from '@steppe/region';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type WatchTarget } from '@steppe/state';
+import { jobOfAllocation } from '@steppe/region/internal';
+import { JOB_VERSIONS, JOBS, type StateReader, type WatchTarget } from '@steppe/state';
+import { jobKey, jobVersionKey } from '@steppe/state/internal';
 import { ofJob } from '../shared/watch-targets.js';
 
 /** The jobs that `fullAllocation` includes: each allocation's version, or the current job once that is gone. */

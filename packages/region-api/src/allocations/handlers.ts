@@ -1,10 +1,10 @@
 import type { Allocation } from '@steppe/domain';
 import { redactAllocation } from '@steppe/domain/internal';
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
-import { regionError, type AllocationStops, type StateReads } from '@steppe/region';
-import { ALLOCATIONS, creationOrder, JOB_VERSIONS, JOBS, type StateStore, type WatchTarget } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { flagParameter, namespaceOf } from '@steppe/http/internal';
+import { regionError, type AllocationStops, type StateReads } from '@steppe/region/internal';
+import { JOB_VERSIONS, JOBS, type StateStore, type WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, listSteps } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { shownAs } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';

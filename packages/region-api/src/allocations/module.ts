@@ -1,5 +1,4 @@
-import { AllocationStops, StateReads } from '@steppe/region';
-import { SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { AllocationStops, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

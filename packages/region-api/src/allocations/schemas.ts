@@ -1,5 +1,16 @@
-import { ALLOC_METRIC_WIRE, ALLOCATED_RESOURCES_WIRE, ALLOCATION_WIRE, JOB_WIRE, NETWORK_WIRE } from '@steppe/domain';
-import { computed, described, encoderOf, field, optionalField, TASK_STATE_JSON } from '@steppe/domain/internal';
+import { JOB_WIRE } from '@steppe/domain';
+import {
+  ALLOC_METRIC_WIRE,
+  ALLOCATED_RESOURCES_WIRE,
+  ALLOCATION_WIRE,
+  computed,
+  described,
+  encoderOf,
+  field,
+  NETWORK_WIRE,
+  optionalField,
+  TASK_STATE_JSON,
+} from '@steppe/domain/internal';
 import {
   called,
   FLAG,

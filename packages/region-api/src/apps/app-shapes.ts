@@ -1,9 +1,9 @@
 import type { Job } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
-import { jobVersions, readJob } from '@steppe/region';
-import { domainsOf, readContent, servingRelease } from '@steppe/region/internal';
-import { jobKey, type StateReader } from '@steppe/state';
-import { APPS, uploadKey, UPLOADS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
+import { readJob } from '@steppe/region';
+import { domainsOf, jobVersions, readContent, servingRelease } from '@steppe/region/internal';
+import type { StateReader } from '@steppe/state';
+import { APPS, jobKey, uploadKey, UPLOADS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
 
 /** @param options - a stub has only the newest release, without its `Spec` */
 export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false } = {}): object {

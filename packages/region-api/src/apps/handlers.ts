@@ -1,19 +1,9 @@
-import type { StoredService } from '@steppe/domain';
-import { INGRESS_JOB, isRoutedJob, isTraefikTag } from '@steppe/domain/internal';
-import { empty, json, namespaceOf } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { readIngressPolicy, requireApp, type Apps } from '@steppe/region/internal';
-import {
-  JOB_VERSIONS,
-  jobKey,
-  NODES,
-  SERVICE_INSTANCES,
-  SERVICES,
-  VARIABLES,
-  type StateStore,
-  type WatchTarget,
-} from '@steppe/state';
-import { APP_CONTENTS, APPS } from '@steppe/state/internal';
+import { INGRESS_JOB, isRoutedJob, isTraefikTag, type StoredService } from '@steppe/domain/internal';
+import { empty, json } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { readIngressPolicy, requireApp, type Apps, type StateReads } from '@steppe/region/internal';
+import { JOB_VERSIONS, type StateStore, type WatchTarget } from '@steppe/state';
+import { APP_CONTENTS, APPS, jobKey, NODES, SERVICE_INSTANCES, SERVICES, VARIABLES } from '@steppe/state/internal';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
 import { jobWritten } from '../jobs/job-shapes.js';

@@ -1,15 +1,17 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, JOB_WIRE, SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
 import {
+  ALLOCATION_WIRE,
   certificatePath,
   INGRESS_JOB,
   ISSUED_PREFIX,
   OUTER_ADDRESS_ATTRIBUTE,
   OWN_PREFIX,
+  SERVICE_REGISTRATION_WIRE,
 } from '@steppe/domain/internal';
 import { RegionFixture } from '@steppe/region/testing';
-import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import { JOB_VERSIONS, JOBS } from '@steppe/state';
+import { ALLOCATIONS, APPS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state/internal';
 import { IngressShapes } from './ingress-shapes.js';
 
 let region: RegionFixture;

@@ -1,15 +1,16 @@
-import type { Node, StoredService } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
 import {
   certificatePath,
   INGRESS_JOB,
-  ISSUED_PREFIX,
-  OWN_PREFIX,
   isHealthyService,
+  ISSUED_PREFIX,
   limitOfShare,
+  OWN_PREFIX,
   serviceHealth,
   termsOf,
   withoutSpared,
   type IngressUse,
+  type StoredService,
 } from '@steppe/domain/internal';
 import {
   DomainOwners,
@@ -20,18 +21,17 @@ import {
   type KeptRoutes,
   type RoutedInstance,
 } from '@steppe/region/internal';
+import type { StateReader, StateStore } from '@steppe/state';
 import {
   ALLOCATIONS,
+  APPS,
   jobKey,
   NODES,
   SERVICE_INSTANCES,
   serviceKey,
   variableKey,
   VARIABLES,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import { JsonSnapshot } from '@steppe/values';
 import { NamespaceCache } from './namespace-cache.js';
 import { findIngressNode, outerAddressOf, routedAddress } from './outer-routes.js';

@@ -1,6 +1,6 @@
 import { TokenResolver } from '@steppe/acl/di';
-import { JobRegistry, StateReads } from '@steppe/region';
-import { AppKeeper, Apps, CronFollower, JobAdmissions, OwnerKeeper } from '@steppe/region/internal';
+import { JobRegistry } from '@steppe/region';
+import { AppKeeper, Apps, CronFollower, JobAdmissions, OwnerKeeper, StateReads } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

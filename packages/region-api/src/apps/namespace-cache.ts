@@ -1,6 +1,6 @@
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { ALLOCATIONS, JOB_VERSIONS, JOBS, NODES, SERVICE_INSTANCES, type StateStore, type Table } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import { JOB_VERSIONS, JOBS, type StateStore, type Table } from '@steppe/state';
+import { ALLOCATIONS, APPS, NODES, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 
 /** What a value depends on, besides the rows of its namespace and those of the ingress. */

@@ -1,6 +1,7 @@
-import type { Node, StoredService } from '@steppe/domain';
-import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE } from '@steppe/domain/internal';
-import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
+import type { Node } from '@steppe/domain';
+import { INGRESS_JOB, OUTER_ADDRESS_ATTRIBUTE, type StoredService } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES } from '@steppe/state/internal';
 import { isPublicAddress, unbracketHost } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { StoredService } from '@steppe/domain';
-import { ALLOCATIONS, JOB_VERSIONS, NODES, type StateReader } from '@steppe/state';
+import type { StoredService } from '@steppe/domain/internal';
+import { JOB_VERSIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { encodeOwnPorts } from './own-ports.js';
 
 const NODE = '10.0.0.1';

@@ -1,7 +1,8 @@
 // A job can write any address and port into a service. The ingress may connect only to those that are allocated to it.
-import { allPortsOf, type AllocatedPort, type Allocation, type StoredService } from '@steppe/domain';
-import { INGRESS_JOB } from '@steppe/domain/internal';
-import { ALLOCATIONS, JOB_VERSIONS, jobKey, jobVersionKey, NODES, type StateReader } from '@steppe/state';
+import type { AllocatedPort, Allocation } from '@steppe/domain';
+import { allPortsOf, INGRESS_JOB, type StoredService } from '@steppe/domain/internal';
+import { JOB_VERSIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, jobVersionKey, NODES } from '@steppe/state/internal';
 
 const isLoopback = (address: string): boolean => address.startsWith('127.') || address === '::1';
 

@@ -1,6 +1,7 @@
-import { integer, list, optional, text, textMap, wireSchema, type JobKey } from '@steppe/domain';
-import { jsonBody, namespaceOf, type ApiRequest } from '@steppe/http';
-import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
+import { integer, list, optional, text, type JobKey } from '@steppe/domain';
+import { textMap, wireSchema } from '@steppe/domain/internal';
+import { jsonBody, type ApiRequest } from '@steppe/http';
+import { decodedBody, fieldsByLowerCaseName, namespaceOf, RequestBody } from '@steppe/http/internal';
 import { isObject } from '@steppe/values/internal';
 import { decodeRegister, readJobJson } from '../jobs/job-requests.js';
 import { appError } from './errors.js';

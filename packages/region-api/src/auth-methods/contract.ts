@@ -1,7 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { decodeAuthMethodChange, decodeBindingRuleChange } from '@steppe/domain/internal';
-import { apiError, AUTHORITATIVE, jsonBody, LEADER_OF_REGION, type HttpMethod } from '@steppe/http';
-import { decodedBody } from '@steppe/http/internal';
+import { apiError, jsonBody, LEADER_OF_REGION, type HttpMethod } from '@steppe/http';
+import { AUTHORITATIVE, decodedBody } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from '../acl/acl-contract.js';
 import { defineResource } from '../resource.js';

@@ -7,8 +7,7 @@ import {
   type BindingRuleChange,
 } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import type { AuthMethods, BindingRules, Written } from '@steppe/region/internal';
+import type { AuthMethods, BindingRules, StateReads, Written } from '@steppe/region/internal';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { writeHeaders } from '../acl/write-headers.js';
 import type { HandlersOf } from '../resource.js';

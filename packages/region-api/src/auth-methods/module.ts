@@ -2,13 +2,13 @@ import type { TokenLimits } from '@steppe/acl';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { StateReads } from '@steppe/region';
 import {
   AUTH_METHOD_EVENTS,
   AuthMethods,
   BINDING_RULE_EVENTS,
   BindingRules,
   LoginTokens,
+  StateReads,
 } from '@steppe/region/internal';
 import { Clock, namedLogger, provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';

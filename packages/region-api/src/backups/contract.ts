@@ -1,4 +1,5 @@
-import { defineContract, MANAGEMENT, ONLY_LEADER_OF_REGION, type Query } from '@steppe/http';
+import { defineContract, MANAGEMENT, type Query } from '@steppe/http';
+import { ONLY_LEADER_OF_REGION } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, objectOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { SAVE_SNAPSHOT } from '../snapshots/contract.js';

@@ -1,6 +1,6 @@
 import { described } from '@steppe/domain/internal';
-import { apiError, defineContract, ONLY_LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
-import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
+import { apiError, defineContract, MANAGEMENT } from '@steppe/http';
+import { decodeJsonObject, ONLY_LEADER_OF_REGION, RequestBody } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT } from '@steppe/http/schema';
 import * as v from 'valibot';
 import { defineResource } from '../resource.js';

@@ -3,6 +3,6 @@
  * @packageDocumentation
  */
 export { defineResource } from '../resource.js';
-export type { AnyResourceContract, HandlersOf, ResourceContract } from '../resource.js';
+export type { AnyResourceContract, ResourceContract } from '../resource.js';
 export { contractsModule } from './contracts-module.js';
 export { RESOURCE_CONTRACTS } from './list.js';

@@ -2,8 +2,8 @@ import { isDeepStrictEqual } from 'node:util';
 import type { Node } from '@steppe/domain';
 import type { EventSource } from '@steppe/region';
 import { csiPluginStatus, csiVolumeViewer, lazyEvent, type StateEvent } from '@steppe/region/internal';
-import { JOB_VERSIONS, NODES, type Mutation, type StateReader } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, csiPluginIdsOf, csiVolumeKey } from '@steppe/state/internal';
+import { JOB_VERSIONS, type Mutation, type StateReader } from '@steppe/state';
+import { CSI_ATTACHMENTS, CSI_VOLUMES, csiPluginIdsOf, csiVolumeKey, NODES } from '@steppe/state/internal';
 import { encodePlugin, encodeVolume } from './schemas.js';
 
 type Topic = 'CSIVolume' | 'CSIPlugin';

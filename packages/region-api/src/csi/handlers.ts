@@ -1,7 +1,7 @@
-import { warningText } from '@steppe/domain';
-import { empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { csiVolumeViewer, type CsiOperations } from '@steppe/region/internal';
+import { warningText } from '@steppe/domain/internal';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { csiVolumeViewer, type CsiOperations, type StateReads } from '@steppe/region/internal';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,5 +1,4 @@
-import { StateReads } from '@steppe/region';
-import { CsiPluginCalls, loadCsiOperations, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { CsiPluginCalls, loadCsiOperations, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { Clock, provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,7 +1,9 @@
-import { isClientTerminal, type Allocation, type Job, type Node } from '@steppe/domain';
-import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { allocationsOfJob, type StateReads } from '@steppe/region';
+import type { Allocation, Job, Node } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
+import { apiError, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
 import {
+  allocationsOfJob,
   csiPluginIds,
   csiPluginJobKeys,
   csiPlugins,
@@ -10,15 +12,19 @@ import {
   csiVolumeUsage,
   csiVolumeViewer,
   type CsiPluginStatus,
+  type StateReads,
 } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
-import { ALLOCATIONS, JOB_VERSIONS, jobKey, JOBS, NODES, type StateReader, type WatchTarget } from '@steppe/state';
+import { JOB_VERSIONS, JOBS, type StateReader, type WatchTarget } from '@steppe/state';
 import {
+  ALLOCATIONS,
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiPluginIdsOf,
   csiVolumeKey,
+  jobKey,
   listSteps,
+  NODES,
   type CsiVolumeRow,
 } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';

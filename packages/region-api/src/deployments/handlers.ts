@@ -1,17 +1,11 @@
-import { DEPLOYMENT_WIRE, isActiveDeployment, type Allocation, type Deployment } from '@steppe/domain';
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { regionError, type Deployments, type DeploymentWrite, type StateReads } from '@steppe/region';
-import type { JobAuthor } from '@steppe/region/internal';
-import {
-  ALLOCATIONS,
-  creationOrder,
-  DEPLOYMENTS,
-  jobKey,
-  type StateReader,
-  type StateStore,
-  type WatchTarget,
-} from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, isActiveDeployment } from '@steppe/domain/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import type { Deployments, DeploymentWrite } from '@steppe/region';
+import { regionError, type JobAuthor, type StateReads } from '@steppe/region/internal';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey, listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';

@@ -1,6 +1,12 @@
 import { AgentConfig } from '@steppe/config/di';
-import { Deployments, DeploymentService, StateBackedDeploymentStore, StateReads } from '@steppe/region';
-import { JobAdmissions, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { Deployments } from '@steppe/region';
+import {
+  DeploymentService,
+  JobAdmissions,
+  SEARCH_CONTEXTS,
+  StateBackedDeploymentStore,
+  StateReads,
+} from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { DeploymentWatcher } from '@steppe/scheduler';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -1,4 +1,5 @@
-import { flag, text, textList, wireSchema } from '@steppe/domain';
+import { flag, text } from '@steppe/domain';
+import { textList, wireSchema } from '@steppe/domain/internal';
 import { accepted, called } from '@steppe/http/schema';
 
 const ID = 'DeploymentID';

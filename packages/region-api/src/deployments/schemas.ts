@@ -1,5 +1,4 @@
-import { DEPLOYMENT_WIRE } from '@steppe/domain';
-import { computed, encoderOf, field } from '@steppe/domain/internal';
+import { computed, DEPLOYMENT_WIRE, encoderOf, field } from '@steppe/domain/internal';
 import { INTEGER, orNull, TEXT, withFields, written } from '@steppe/http/schema';
 import type { DeploymentWrite } from '@steppe/region';
 import { DEPLOYMENT_STATUS } from '../shared/statuses.js';

@@ -1,18 +1,11 @@
-import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
-import { redactEvaluation } from '@steppe/domain/internal';
-import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
-import { MAX_DELETED, regionError, type EvaluationDeletes, type StateReads } from '@steppe/region';
+import type { Evaluation } from '@steppe/domain';
+import { EVALUATION_WIRE, redactEvaluation } from '@steppe/domain/internal';
+import { apiError, json, type ApiRequest, type Reply } from '@steppe/http';
+import { flagParameter, namespaceOf } from '@steppe/http/internal';
+import { MAX_DELETED, regionError, type EvaluationDeletes, type StateReads } from '@steppe/region/internal';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  creationOrder,
-  EVALUATIONS,
-  type ListOptions,
-  type StateReader,
-  type WatchTarget,
-} from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { EVALUATIONS, type ListOptions, type StateReader, type WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, creationOrder, listSteps } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';

@@ -1,5 +1,4 @@
-import { EvaluationDeletes, StateReads } from '@steppe/region';
-import { SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { EvaluationDeletes, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,11 @@
-import { EVALUATION_WIRE, text, textList, wireSchema, type Evaluation } from '@steppe/domain';
-import { FAILED_METRIC_WIRE, PLACEMENT_CAUSE_WIRE } from '@steppe/domain/internal';
+import { text, type Evaluation } from '@steppe/domain';
+import {
+  EVALUATION_WIRE,
+  FAILED_METRIC_WIRE,
+  PLACEMENT_CAUSE_WIRE,
+  textList,
+  wireSchema,
+} from '@steppe/domain/internal';
 import {
   accepted,
   called,

@@ -1,6 +1,6 @@
 import type { Acl } from '@steppe/acl';
-import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
-import { causeMessage, redactEvaluation, type CauseReader } from '@steppe/domain/internal';
+import type { Evaluation } from '@steppe/domain';
+import { causeMessage, EVALUATION_WIRE, redactEvaluation, type CauseReader } from '@steppe/domain/internal';
 import type { ApiRequest } from '@steppe/http';
 import { withCurrentCauses } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';

@@ -1,12 +1,5 @@
-import {
-  defineContract,
-  namespaceOf,
-  SERVER_OF_REGION,
-  type AclRule,
-  type Query,
-  type RequestRequirement,
-} from '@steppe/http';
-import { Permission, withChecks } from '@steppe/http/internal';
+import { defineContract, type AclRule, type Query, type RequestRequirement } from '@steppe/http';
+import { namespaceOf, Permission, SERVER_OF_REGION, withChecks } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { EventFilter } from '@steppe/region-client';
 import { defineResource } from '../resource.js';

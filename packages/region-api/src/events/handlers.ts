@@ -1,8 +1,7 @@
 import type { VariableKey } from '@steppe/domain';
-import { flagParameter, JSON_HEADERS, type StreamSlots } from '@steppe/http/internal';
-import { namespaceOf, type ApiRequest, type Reply, type StreamWriter } from '@steppe/http';
-import { namespacesOf, type StateEvents } from '@steppe/region';
-import { EventFeed, FeedStream } from '@steppe/region/internal';
+import { flagParameter, JSON_HEADERS, namespaceOf, type StreamSlots } from '@steppe/http/internal';
+import type { ApiRequest, Reply, StreamWriter } from '@steppe/http';
+import { EventFeed, FeedStream, namespacesOf, type StateEvents } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateStore } from '@steppe/state';

@@ -1,8 +1,7 @@
 import { AgentConfig } from '@steppe/config/di';
 import { EventSubscriber } from '@steppe/extension';
 import { StreamSlots } from '@steppe/http/internal';
-import { StateEvents } from '@steppe/region';
-import { EVENT_CURSORS, EventSubscriptions } from '@steppe/region/internal';
+import { EVENT_CURSORS, EventSubscriptions, StateEvents } from '@steppe/region/internal';
 import { Clock, many, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { Leadership, StateStore, StateTable } from '@steppe/state/di';

@@ -1,4 +1,5 @@
-import { defineContract, LEADER_OF_REGION, MANAGEMENT, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { ONLY_LEADER_OF_REGION } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { IMPORT_ERRORS } from './errors.js';

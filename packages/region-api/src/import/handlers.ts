@@ -1,6 +1,6 @@
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { jobOfRow, type StateReads } from '@steppe/region';
-import type { JobAuthor, RegionImports } from '@steppe/region/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { jobOfRow, type JobAuthor, type RegionImports, type StateReads } from '@steppe/region/internal';
 import { TimeSlicer, type Clock } from '@steppe/runtime';
 import { mapLimit } from '@steppe/runtime/internal';
 import { JOBS } from '@steppe/state';

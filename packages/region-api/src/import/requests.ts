@@ -1,5 +1,5 @@
-import { DEFAULT_NAMESPACE, flag, list, text, wireSchema, type JobKey } from '@steppe/domain';
-import { MAX_IMPORT_BYTES } from '@steppe/domain/internal';
+import { flag, list, text, type JobKey } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, MAX_IMPORT_BYTES, wireSchema } from '@steppe/domain/internal';
 import { jsonBody } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName } from '@steppe/http/internal';
 import { goQuote } from '@steppe/values';

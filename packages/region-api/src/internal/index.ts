@@ -12,3 +12,4 @@ export { Enrollment } from '../join/enrollment.js';
 export { JoinEndpoints } from '../join/join-endpoints.js';
 export { JoinStatus } from '../join/join-status.js';
 export { UploadPeers } from '../shared/tokens.js';
+export { RESOURCE_MODULES } from '../resources.js';

@@ -1,24 +1,23 @@
+import type { Allocation, Evaluation, Job, JobDiff } from '@steppe/domain';
 import {
+  areDriverSettingsChecked,
   EVALUATION_WIRE,
+  FAILED_METRIC_WIRE,
   problemText,
   warningText,
-  type Allocation,
-  type Evaluation,
-  type Job,
-  type JobDiff,
-} from '@steppe/domain';
-import { areDriverSettingsChecked, FAILED_METRIC_WIRE } from '@steppe/domain/internal';
-import { bytes, json, namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import { JSON_HEADERS } from '@steppe/http/internal';
+} from '@steppe/domain/internal';
+import { bytes, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
+import { JSON_HEADERS, namespaceOf } from '@steppe/http/internal';
+import type { JobSettings } from '@steppe/region';
 import {
+  examineWithRules,
   regionError,
   type ExaminedJob,
+  type JobAdmissions,
   type JobParser,
   type JobPlan,
   type JobPlans,
-  type JobSettings,
-} from '@steppe/region';
-import { examineWithRules, type JobAdmissions } from '@steppe/region/internal';
+} from '@steppe/region/internal';
 import { TimeSlicer, type Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { isSteppeError, JsonSnapshot } from '@steppe/values';

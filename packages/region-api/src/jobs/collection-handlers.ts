@@ -1,8 +1,10 @@
 import { JOB_WIRE } from '@steppe/domain';
-import { namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import { jobOfRow, type JobRegistry } from '@steppe/region';
-import { ALLOCATIONS, EVALUATIONS, JOB_CHILDREN, JOB_VERSIONS, JOBS } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import type { JobRegistry } from '@steppe/region';
+import { jobOfRow } from '@steppe/region/internal';
+import { EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
+import { ALLOCATIONS, JOB_CHILDREN, listSteps } from '@steppe/state/internal';
 import { shownAs } from '../shared/listing.js';
 import { LIST_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';

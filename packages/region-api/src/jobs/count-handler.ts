@@ -1,5 +1,6 @@
-import { namespaceOf, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import { jobOfRow } from '@steppe/region';
+import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { jobOfRow } from '@steppe/region/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { JOBS, type JobRow, type StateSnapshot, type WatchTarget } from '@steppe/state';
 import { EncodedLists } from '../shared/encoded-lists.js';

@@ -1,8 +1,11 @@
-import { DEPLOYMENT_WIRE, type Deployment } from '@steppe/domain';
+import type { Deployment } from '@steppe/domain';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
 import { json, type ApiRequest, type RouteHandlers } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import { deploymentsOfJob, latestDeployment, readJob, type StateRead, type StateReads } from '@steppe/region';
-import { DEPLOYMENTS, type StateSnapshot } from '@steppe/state';
+import { readJob, type StateRead } from '@steppe/region';
+import { deploymentsOfJob, latestDeployment, type StateReads } from '@steppe/region/internal';
+import type { StateSnapshot } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { jsonList } from '../shared/list-reply.js';
 import { oldestFirst, shownAs } from '../shared/listing.js';
 import { optionalPage } from '../shared/optional-pages.js';

@@ -1,13 +1,13 @@
+import type { JobRegistry, JobSettings } from '@steppe/region';
 import type {
+  JobAdmissions,
   JobDispatches,
+  JobHealthCache,
   JobParser,
   JobPlans,
-  JobRegistry,
-  JobSettings,
   PeriodicJobs,
   StateReads,
-} from '@steppe/region';
-import type { JobAdmissions, JobHealthCache } from '@steppe/region/internal';
+} from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';

@@ -1,7 +1,8 @@
-import { encodeLaunch, unixNanoseconds, type Job } from '@steppe/domain';
-import { json, namespaceOf, type RouteHandlers } from '@steppe/http';
-import { jobOfRow, regionError } from '@steppe/region';
-import { nodeSuffix, pendingLaunchMs, type JobHealth } from '@steppe/region/internal';
+import type { Job } from '@steppe/domain';
+import { encodeLaunch, unixNanoseconds } from '@steppe/domain/internal';
+import { json, type RouteHandlers } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { jobOfRow, nodeSuffix, pendingLaunchMs, regionError, type JobHealth } from '@steppe/region/internal';
 import { JOBS, type JobRow } from '@steppe/state';
 import { listSteps } from '@steppe/state/internal';
 import { EncodedLists } from '../shared/encoded-lists.js';

@@ -1,6 +1,6 @@
 import type { ApiRequest } from '@steppe/http';
-import type { StateRead, StateReads } from '@steppe/region';
-import { awaitHealth, type JobHealthCache } from '@steppe/region/internal';
+import type { StateRead } from '@steppe/region';
+import { awaitHealth, type JobHealthCache, type StateReads } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';

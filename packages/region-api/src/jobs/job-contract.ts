@@ -1,5 +1,6 @@
 import { JOB_WIRE } from '@steppe/domain';
-import { anyOf, defineContract, inNamespace, namespaceOf, type AclRule } from '@steppe/http';
+import { defineContract, inNamespace, type AclRule } from '@steppe/http';
+import { anyOf, namespaceOf } from '@steppe/http/internal';
 import { ALL, FLAG, INTEGER, listOf, NAMESPACE, written } from '@steppe/http/schema';
 import { parseGoBool } from '@steppe/values';
 import { ALLOCATION_STUB } from '../allocations/schemas.js';

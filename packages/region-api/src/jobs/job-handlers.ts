@@ -1,32 +1,19 @@
-import {
-  isTerminalAllocation,
-  JOB_SUBMISSION_WIRE,
-  JOB_WIRE,
-  SCALING_EVENT_WIRE,
-  type Allocation,
-  type Job,
-} from '@steppe/domain';
+import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Allocation, type Job } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import { json, type RouteHandlers } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
+import { readJob, type JobRegistry } from '@steppe/region';
 import {
   allocationsOfJob,
+  currentCausesIndex,
   evaluationsOfJob,
   jobSummary,
-  readJob,
   scalingEvents,
-  type JobRegistry,
   type StateReads,
-} from '@steppe/region';
-import { currentCausesIndex } from '@steppe/region/internal';
+} from '@steppe/region/internal';
 import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  EVALUATIONS,
-  JOB_SUBMISSIONS,
-  jobVersionKey,
-  SERVICE_INSTANCES,
-  type StateReader,
-} from '@steppe/state';
+import { EVALUATIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import { causeReader, encodeEvaluationFor } from '../evaluations/shown-causes.js';
 import { servicesOfJob } from '../services/instances.js';

@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import type { ApiRequest } from '@steppe/http';
-import { readJob, regionError } from '@steppe/region';
+import { readJob } from '@steppe/region';
+import { regionError } from '@steppe/region/internal';
 import type { StateSnapshot } from '@steppe/state';
 import { keyOf } from './job-requests.js';
 

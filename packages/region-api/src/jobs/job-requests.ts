@@ -4,14 +4,13 @@ import {
   JOB_SUBMISSION_WIRE,
   object,
   text,
-  wireSchema,
   type Job,
   type JobKey,
   type JobSubmission,
 } from '@steppe/domain';
-import { decodeJob, jobSizeProblem, readGivenFields, unknownFieldWarnings } from '@steppe/domain/internal';
-import { apiError, jsonBody, namespaceOf, type ApiRequest, type Query } from '@steppe/http';
-import { decodedBody, fieldsByLowerCaseName, RequestBody } from '@steppe/http/internal';
+import { decodeJob, jobSizeProblem, readGivenFields, unknownFieldWarnings, wireSchema } from '@steppe/domain/internal';
+import { apiError, jsonBody, type ApiRequest, type Query } from '@steppe/http';
+import { decodedBody, fieldsByLowerCaseName, namespaceOf, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';
 import { goQuote, isSteppeError, parseGoInt } from '@steppe/values';
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { json, type Reply } from '@steppe/http';
-import { jobSummary, type JobWrite } from '@steppe/region';
+import type { JobWrite } from '@steppe/region';
+import { jobSummary } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';
 import { encodeJobStub, encodeJobWrite } from './schemas.js';
 

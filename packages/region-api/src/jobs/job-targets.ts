@@ -1,16 +1,8 @@
-import { isLaunchedOnly, isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
+import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
+import { isLaunchedOnly, isTerminalAllocation } from '@steppe/domain/internal';
 import { readJob } from '@steppe/region';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  JOB_CHILDREN,
-  jobKey,
-  JOBS,
-  SCALING_EVENTS,
-  type StateReader,
-  type WatchTarget,
-} from '@steppe/state';
+import { EVALUATIONS, JOBS, type StateReader, type WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, JOB_CHILDREN, jobKey, SCALING_EVENTS } from '@steppe/state/internal';
 import { existenceOf, inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 
 /** A list with a prefix watches each of up to this many jobs, and otherwise its namespace. */

@@ -1,5 +1,5 @@
 import { json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
-import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region';
+import type { DispatchRequest, JobDispatches, PeriodicJobs } from '@steppe/region/internal';
 import { writeAsAuthor } from './job-author.js';
 import { DISPATCH_BODY, keyOf, PAYLOAD_BODY } from './job-requests.js';
 import type { LAUNCH_ROUTES } from './launch-contract.js';

@@ -2,21 +2,19 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import type { DriverSchemas } from '@steppe/domain/internal';
 import { JobAdmission, JobReader, TaskDriver } from '@steppe/extension';
-import {
-  JobDispatches,
-  JobParser,
-  JobPlans,
-  JobRegistry,
-  PeriodicJobs,
-  PeriodicLauncher,
-  StateReads,
-} from '@steppe/region';
+import { JobRegistry } from '@steppe/region';
 import {
   createJobReader,
   JobAdmissions,
+  JobDispatches,
   JobHealthCache,
   JobHealthMetrics,
+  JobParser,
+  JobPlans,
+  PeriodicJobs,
+  PeriodicLauncher,
   SEARCH_CONTEXTS,
+  StateReads,
 } from '@steppe/region/internal';
 import { Clock, Logger, many, MetricSource, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';

@@ -1,4 +1,4 @@
-import { DESIRED_UPDATES_WIRE } from '@steppe/domain';
+import { DESIRED_UPDATES_WIRE } from '@steppe/domain/internal';
 import {
   FLAG,
   INTEGER,

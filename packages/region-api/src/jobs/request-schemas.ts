@@ -1,4 +1,5 @@
-import { anyMap, bytes, flag, integer, list, object, optional, text, textMap, wireSchema } from '@steppe/domain';
+import { bytes, flag, integer, list, object, optional, text } from '@steppe/domain';
+import { anyMap, textMap, wireSchema } from '@steppe/domain/internal';
 import { accepted, called } from '@steppe/http/schema';
 
 export const EVALUATE_WIRE = wireSchema({

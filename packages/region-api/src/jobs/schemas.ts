@@ -1,13 +1,13 @@
+import { JOB_SUBMISSION_WIRE, JOB_WIRE, SCALING_EVENT_WIRE, type Job, type Task, type TaskGroup } from '@steppe/domain';
 import {
-  JOB_SUBMISSION_WIRE,
-  JOB_WIRE,
-  SCALING_EVENT_WIRE,
+  absent,
+  computed,
+  encoderOf,
+  field,
+  optionalField,
   unixNanoseconds,
-  type Job,
-  type Task,
-  type TaskGroup,
-} from '@steppe/domain';
-import { absent, computed, encoderOf, field, optionalField, withEncoder } from '@steppe/domain/internal';
+  withEncoder,
+} from '@steppe/domain/internal';
 import {
   accepted,
   FLAG,

@@ -1,25 +1,11 @@
-import {
-  isActiveDeployment,
-  isCanarying,
-  isLaunchedOnly,
-  JOB_WIRE,
-  unixNanoseconds,
-  type Allocation,
-  type Deployment,
-  type Job,
-} from '@steppe/domain';
-import { namespaceOf, type RouteHandlers } from '@steppe/http';
-import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, readJob, type StateReads } from '@steppe/region';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  JOB_VERSIONS,
-  JOBS,
-  modificationOrder,
-  type JobRow,
-  type StateReader,
-} from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { JOB_WIRE, type Allocation, type Deployment, type Job } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isLaunchedOnly, unixNanoseconds } from '@steppe/domain/internal';
+import type { RouteHandlers } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { readJob } from '@steppe/region';
+import { allocationsOfJob, childrenOf, jobOfRow, latestDeployment, type StateReads } from '@steppe/region/internal';
+import { JOB_VERSIONS, JOBS, type JobRow, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, listSteps, modificationOrder } from '@steppe/state/internal';
 import { arrayField } from '../shared/json-steps.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';

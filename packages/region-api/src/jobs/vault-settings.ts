@@ -1,5 +1,5 @@
-import { vaultSettings, type AgentConfig } from '@steppe/config';
-import { vaultIdentitySettings } from '@steppe/config/internal';
+import type { AgentConfig } from '@steppe/config';
+import { vaultIdentitySettings, vaultSettings } from '@steppe/config/internal';
 import { DEFAULT_VAULT_IDENTITY, IDENTITY_WIRE } from '@steppe/domain/internal';
 import type { JobSettings } from '@steppe/region';
 

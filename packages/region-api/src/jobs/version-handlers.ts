@@ -1,9 +1,10 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { JOB_WIRE, jobDiffSteps, type Job, type JobDiff } from '@steppe/domain';
+import { JOB_WIRE, type Job, type JobDiff } from '@steppe/domain';
+import { jobDiffSteps } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Query, type Reply, type RouteHandlers } from '@steppe/http';
 import { flagParameter } from '@steppe/http/internal';
-import { jobVersions, readJob, type JobRegistry, type StateReads } from '@steppe/region';
-import { normalizeStoredJob } from '@steppe/region/internal';
+import { readJob, type JobRegistry } from '@steppe/region';
+import { jobVersions, normalizeStoredJob, type StateReads } from '@steppe/region/internal';
 import { goQuote } from '@steppe/values';
 import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';

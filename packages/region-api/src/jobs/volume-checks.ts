@@ -1,4 +1,5 @@
-import type { Job, TaskGroup, VolumeRequest } from '@steppe/domain';
+import type { Job, TaskGroup } from '@steppe/domain';
+import type { VolumeRequest } from '@steppe/domain/internal';
 import type { AclRule } from '@steppe/http';
 import { namespacePermission, Permission, withChecks } from '@steppe/http/internal';
 import { READ_PLUGINS } from '../shared/permissions.js';

@@ -1,5 +1,5 @@
-import { defineContract, LEADER_OF_REGION, NODE_WRITE, ONLY_LEADER_OF_REGION, type AclRule } from '@steppe/http';
-import { checkedLater, plainPermission, withChecks } from '@steppe/http/internal';
+import { defineContract, LEADER_OF_REGION, type AclRule } from '@steppe/http';
+import { checkedLater, NODE_WRITE, ONLY_LEADER_OF_REGION, plainPermission, withChecks } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { MANAGE } from '../shared/permissions.js';

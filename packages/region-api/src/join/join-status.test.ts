@@ -1,5 +1,5 @@
 import { expect, jest, test } from '@jest/globals';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { JoinStatus } from './join-status.js';
 
 test('callers that ask about one node at once share the search for its connection', async () => {

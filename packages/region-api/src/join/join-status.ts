@@ -1,7 +1,12 @@
-import { schedulerConfiguration, type HealthWatch } from '@steppe/region';
-import { ensureRegionIdentity, regionIdentity } from '@steppe/region/internal';
+import {
+  ensureRegionIdentity,
+  regionIdentity,
+  schedulerConfiguration,
+  type HealthWatch,
+} from '@steppe/region/internal';
 import type { Random } from '@steppe/runtime';
-import { NODES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 
 interface JoinStatusDeps {
   readonly state: Pick<StateStore, 'snapshot' | 'transact'>;

@@ -1,7 +1,6 @@
 import { CertificateIssuer, ClosedPorts, Reloader } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
-import { StateReads } from '@steppe/region';
-import { BootstrapRecord, IntroductionTokens, JoinTokens } from '@steppe/region/internal';
+import { BootstrapRecord, IntroductionTokens, JoinTokens, StateReads } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -1,6 +1,6 @@
 import type { RenewalRequest } from '@steppe/agent-core/internal';
 import { isHost, type AgentRole } from '@steppe/certificates/internal';
-import { ALL_NODE_POOL, DEFAULT_NODE_POOL } from '@steppe/domain';
+import { ALL_NODE_POOL, DEFAULT_NODE_POOL } from '@steppe/domain/internal';
 import { apiError, type ApiRequest } from '@steppe/http';
 import { decodeJsonObject, RequestBody } from '@steppe/http/internal';
 import type { Shape } from '@steppe/http/schema';

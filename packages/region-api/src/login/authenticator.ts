@@ -1,8 +1,8 @@
 import type { AuthMethod } from '@steppe/domain/internal';
 import { requireKey, type Claims } from '@steppe/region/internal';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
-import { SIGNING_KEYS, type StateStore } from '@steppe/state';
-import { AUTH_METHODS } from '@steppe/state/internal';
+import type { StateStore } from '@steppe/state';
+import { AUTH_METHODS, SIGNING_KEYS } from '@steppe/state/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { loginError, quoted } from './errors.js';
 import { BegunLogins, type LoginTerms } from './oidc/begun-logins.js';

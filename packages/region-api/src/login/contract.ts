@@ -1,4 +1,5 @@
-import { apiError, CHOSEN_BY_HANDLER } from '@steppe/http';
+import { apiError } from '@steppe/http';
+import { CHOSEN_BY_HANDLER } from '@steppe/http/internal';
 import { aclContract, failingAclRoute } from '../acl/acl-contract.js';
 import { ACL_TOKEN } from '../acl/schemas.js';
 import { defineResource } from '../resource.js';

@@ -1,4 +1,5 @@
-import { defineContract, LEADER_OF_REGION, MANAGEMENT, NODE_READ, ONLY_LEADER_OF_REGION } from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT } from '@steppe/http';
+import { NODE_READ, ONLY_LEADER_OF_REGION } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { MACHINE_BODY } from './requests.js';

@@ -1,5 +1,5 @@
 import { empty, json } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
+import type { StateReads } from '@steppe/region/internal';
 import type { StateStore } from '@steppe/state';
 import { MACHINES, NODE_EVICTIONS } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';

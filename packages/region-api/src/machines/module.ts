@@ -1,4 +1,4 @@
-import { StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

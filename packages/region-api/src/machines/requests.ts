@@ -1,5 +1,5 @@
-import { flag, text, wireSchema } from '@steppe/domain';
-import { isSshDestination } from '@steppe/domain/internal';
+import { flag, text } from '@steppe/domain';
+import { isSshDestination, wireSchema } from '@steppe/domain/internal';
 import { apiError, jsonBody } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
 import { MACHINE_REQUEST } from './schemas.js';

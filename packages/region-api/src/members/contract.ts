@@ -1,7 +1,7 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
 import { isJoinQuery } from '@steppe/config/internal';
-import { AGENT_WRITE, apiError, defineContract, type AgentName, type Query, type RoleRule } from '@steppe/http';
-import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
+import { apiError, defineContract, type AgentName, type Query, type RoleRule } from '@steppe/http';
+import { AGENT_WRITE, decodedBody, decodeJsonObject } from '@steppe/http/internal';
 import { FLAG, listOf, oneOf, TEXT } from '@steppe/http/schema';
 import { parseGoBool, Secret } from '@steppe/values';
 import { defineResource } from '../resource.js';

@@ -1,6 +1,6 @@
 import { NAMESPACE_WIRE } from '@steppe/domain';
-import { AUTHORITATIVE, defineContract, LEADER_OF_REGION, MANAGEMENT, type AclRule } from '@steppe/http';
-import { checkedLater, Permission, wireBody, type HandlerCheck } from '@steppe/http/internal';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT, type AclRule } from '@steppe/http';
+import { AUTHORITATIVE, checkedLater, Permission, wireBody, type HandlerCheck } from '@steppe/http/internal';
 import { FILTER, listOf, PREFIX } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { NAMESPACE_ERRORS } from './errors.js';

@@ -1,8 +1,8 @@
 import { encodeNamespace } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
-import { namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region';
+import { namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region/internal';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import { NAMESPACES } from '@steppe/state';
+import { NAMESPACES } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
 import { readHeaders } from '../shared/read-headers.js';

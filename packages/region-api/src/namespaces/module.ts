@@ -1,6 +1,5 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { Namespaces, StateReads } from '@steppe/region';
-import { SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { Namespaces, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

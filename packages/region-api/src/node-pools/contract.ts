@@ -1,13 +1,6 @@
 import { NODE_POOL_WIRE } from '@steppe/domain';
-import {
-  AUTHORITATIVE,
-  defineContract,
-  LEADER_OF_REGION,
-  NODE_READ,
-  type AclRule,
-  type RequestRequirement,
-} from '@steppe/http';
-import { checkedLater, Permission, wireBody, withFilters } from '@steppe/http/internal';
+import { defineContract, LEADER_OF_REGION, type AclRule, type RequestRequirement } from '@steppe/http';
+import { AUTHORITATIVE, checkedLater, NODE_READ, Permission, wireBody, withFilters } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { JOB_STUB } from '../jobs/schemas.js';
 import { nodeStubOptions } from '../nodes/node-stub.js';

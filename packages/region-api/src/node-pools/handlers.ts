@@ -1,8 +1,11 @@
-import { ALL_NODE_POOL, NODE_POOL_WIRE, type Node } from '@steppe/domain';
-import { empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { jobOfRow, nodePoolsOf, regionError, type NodePools, type StateReads } from '@steppe/region';
+import { NODE_POOL_WIRE, type Node } from '@steppe/domain';
+import { ALL_NODE_POOL } from '@steppe/domain/internal';
+import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { jobOfRow, nodePoolsOf, regionError, type NodePools, type StateReads } from '@steppe/region/internal';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import { JOBS, NODE_POOLS, NODES, type StateSnapshot } from '@steppe/state';
+import { JOBS, type StateSnapshot } from '@steppe/state';
+import { NODE_POOLS, NODES } from '@steppe/state/internal';
 import { jobStub } from '../jobs/job-shapes.js';
 import { jobListTargets } from '../jobs/job-targets.js';
 import { nodeStub, type NodeStubOptions } from '../nodes/node-stub.js';

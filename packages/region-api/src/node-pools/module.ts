@@ -1,6 +1,5 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { NodePools, StateReads } from '@steppe/region';
-import { EVENT_SOURCES, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { EVENT_SOURCES, NodePools, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

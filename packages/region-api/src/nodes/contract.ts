@@ -1,13 +1,5 @@
-import {
-  apiError,
-  defineContract,
-  defineRoute,
-  LEADER_OF_REGION,
-  NODE_READ,
-  NODE_WRITE,
-  ONLY_LEADER_OF_REGION,
-} from '@steppe/http';
-import { withFilters } from '@steppe/http/internal';
+import { apiError, defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
+import { NODE_READ, NODE_WRITE, ONLY_LEADER_OF_REGION, withFilters } from '@steppe/http/internal';
 import { FLAG, listOf } from '@steppe/http/schema';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';

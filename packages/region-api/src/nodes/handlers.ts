@@ -1,11 +1,18 @@
 import type { AgentConfig } from '@steppe/config';
-import { encodeNode, isClientTerminal, type Node } from '@steppe/domain';
-import { hasDiskPressure, isUnheard } from '@steppe/domain/internal';
+import { encodeNode, type Node } from '@steppe/domain';
+import { hasDiskPressure, isClientTerminal, isUnheard } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
-import { regionError, type NodeAvailability, type NodeChange, type StateReads } from '@steppe/region';
-import type { IntroductionTokens, NodeEvictions, NodeIdentities, NodeOperations } from '@steppe/region/internal';
+import type { NodeAvailability, NodeChange } from '@steppe/region';
+import {
+  regionError,
+  type IntroductionTokens,
+  type NodeEvictions,
+  type NodeIdentities,
+  type NodeOperations,
+  type StateReads,
+} from '@steppe/region/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
 import { READ_ALLOCATION } from '../allocations/contract.js';

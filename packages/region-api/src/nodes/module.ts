@@ -1,12 +1,14 @@
 import { AgentConfig } from '@steppe/config/di';
-import { NodeAvailability, NodeDrainer, StateReads } from '@steppe/region';
+import { NodeAvailability } from '@steppe/region';
 import {
   IntroductionTokens,
+  NodeDrainer,
   NodeEvictions,
   NodeIdentities,
   NodeJwts,
   NodeOperations,
   SEARCH_CONTEXTS,
+  StateReads,
 } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -1,8 +1,8 @@
 import { encodeNode, encodeNodeStub, type Node } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
 import { REQUEST_SLICER, SharedSteps, type SliceOptions, type Steps } from '@steppe/runtime/internal';
-import { NODES, type ListQuery, type StateSnapshot } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import type { ListQuery, StateSnapshot } from '@steppe/state';
+import { listSteps, NODES } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 import type { NodePage } from '../shared/cluster-view.js';
 import { ListKeys } from '../shared/list-key.js';

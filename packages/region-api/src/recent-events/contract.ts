@@ -1,5 +1,5 @@
-import { defineContract, SERVER_OF_REGION, type Query } from '@steppe/http';
-import { checkedLater } from '@steppe/http/internal';
+import { defineContract, type Query } from '@steppe/http';
+import { checkedLater, SERVER_OF_REGION } from '@steppe/http/internal';
 import { INTEGER, listOf, named, NAMESPACE, objectOf, oneOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';

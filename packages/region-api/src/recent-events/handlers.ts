@@ -1,5 +1,6 @@
-import { encodeTimestamp } from '@steppe/domain';
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
+import { encodeTimestamp } from '@steppe/domain/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
 import type { RecentEvent, RecentEvents } from '@steppe/region/internal';
 import type { HandlersOf } from '../resource.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';

@@ -1,6 +1,7 @@
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { SigningKeys } from '@steppe/region';
-import { SIGNING_KEYS, type SigningKey, type StateStore } from '@steppe/state';
+import type { SigningKey, StateStore } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import type { ROOT_KEYS_API } from './contract.js';
 import { rootKeyError } from './errors.js';

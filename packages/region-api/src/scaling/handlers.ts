@@ -1,8 +1,8 @@
-import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { SCALING_POLICIES } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import type { StateReads } from '@steppe/region/internal';
+import { listSteps, SCALING_POLICIES } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';

@@ -1,5 +1,4 @@
-import { StateReads } from '@steppe/region';
-import { SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { SearchContext } from '../shared/tokens.js';

@@ -1,5 +1,4 @@
-import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
-import { computed, encoderOf, field } from '@steppe/domain/internal';
+import { computed, encoderOf, field, SCALING_WIRE, type ScalingPolicy } from '@steppe/domain/internal';
 import { FLAG, INTEGER, mapOf, TEXT, withoutFields, written } from '@steppe/http/schema';
 
 /** Unlike the policy in a job, it does not repeat the namespace of its target. */

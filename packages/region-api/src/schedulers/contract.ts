@@ -1,14 +1,6 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
-import {
-  AGENT_READ,
-  AGENT_WRITE,
-  defineContract,
-  LEADER_OF_REGION,
-  MANAGEMENT,
-  OPERATOR_READ,
-  OPERATOR_WRITE,
-  type RoleRule,
-} from '@steppe/http';
+import { defineContract, LEADER_OF_REGION, MANAGEMENT, type RoleRule } from '@steppe/http';
+import { AGENT_READ, AGENT_WRITE, OPERATOR_READ, OPERATOR_WRITE } from '@steppe/http/internal';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
 import { SCHEDULER_ERRORS } from './errors.js';

@@ -1,10 +1,14 @@
-import { encodeTimestamp } from '@steppe/domain';
-import { encodeSchedulerConfiguration } from '@steppe/domain/internal';
+import { encodeSchedulerConfiguration, encodeTimestamp } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
-import { schedulerConfiguration, type ForcedGc, type SchedulerSettings, type StateReads } from '@steppe/region';
-import type { UploadCollector } from '@steppe/region/internal';
+import {
+  schedulerConfiguration,
+  type ForcedGc,
+  type SchedulerSettings,
+  type StateReads,
+  type UploadCollector,
+} from '@steppe/region/internal';
 import type { WorkerInfo, WorkerPool } from '@steppe/scheduler';
-import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { isSteppeError, JsonSnapshot, SteppeError } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';

@@ -1,9 +1,9 @@
-import { memberName } from '@steppe/agent-core';
+import { memberName } from '@steppe/agent-core/internal';
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import { DEFAULT_SCHEDULER_CONFIGURATION, type SchedulerConfiguration } from '@steppe/domain';
-import { ForcedGc, SchedulerSettings, StateReads } from '@steppe/region';
-import { UploadCollector } from '@steppe/region/internal';
+import type { SchedulerConfiguration } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { ForcedGc, SchedulerSettings, StateReads, UploadCollector } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { EvalBroker, WorkerPool } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';

@@ -1,15 +1,15 @@
-import { DEFAULT_NAMESPACE } from '@steppe/domain';
+import { DEFAULT_NAMESPACE } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { SearchScope, type SearchContext } from '@steppe/region';
 import {
+  fuzzySearchSteps,
+  prefixSearchSteps,
   searchContexts,
-  SearchScope,
   type Found,
   type FuzzyMatch,
   type FuzzySearchOptions,
-  type SearchContext,
   type StateReads,
-} from '@steppe/region';
-import { fuzzySearchSteps, prefixSearchSteps } from '@steppe/region/internal';
+} from '@steppe/region/internal';
 import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';

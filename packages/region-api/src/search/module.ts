@@ -1,5 +1,5 @@
 import { AgentConfig } from '@steppe/config/di';
-import { StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region/internal';
 import { collectByKey } from '@steppe/runtime';
 import { many, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,4 +1,5 @@
-import { text, wireSchema } from '@steppe/domain';
+import { text } from '@steppe/domain';
+import { wireSchema } from '@steppe/domain/internal';
 import { accepted, called, FLAG, listOf, mapOf, named, objectOf, orNull, TEXT } from '@steppe/http/schema';
 import { READ_META } from '../shared/read-meta.js';
 

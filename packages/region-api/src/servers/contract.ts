@@ -1,17 +1,12 @@
-import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain/internal';
+import { ANY_SERVER, defineContract, jsonBody, LEADER_OF_REGION, MANAGEMENT, type Query } from '@steppe/http';
 import {
-  ANY_SERVER,
-  defineContract,
-  jsonBody,
-  LEADER_OF_REGION,
-  MANAGEMENT,
+  decodedBody,
   ONLY_LEADER_OF_REGION,
   OPERATOR_READ,
   OPERATOR_WRITE,
   SERVER_OF_REGION,
-  type Query,
-} from '@steppe/http';
-import { decodedBody } from '@steppe/http/internal';
+} from '@steppe/http/internal';
 import { accepted, FLAG, listOf, TEXT, written } from '@steppe/http/schema';
 import { errorMessage } from '@steppe/values';
 import { isIP } from 'node:net';

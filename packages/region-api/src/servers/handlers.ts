@@ -1,10 +1,15 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
-import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE } from '@steppe/domain/internal';
 import { bytes, empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import { JSON_HEADERS } from '@steppe/http/internal';
-import { autopilotSettings, type AutopilotSettings, type HealthWatch, type StateReads } from '@steppe/region';
-import type { ServerClocks } from '@steppe/region/internal';
-import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state';
+import {
+  autopilotSettings,
+  type AutopilotSettings,
+  type HealthWatch,
+  type ServerClocks,
+  type StateReads,
+} from '@steppe/region/internal';
+import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import type { ClusterView } from '../shared/cluster-view.js';

@@ -1,9 +1,8 @@
 import { AgentClock } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain';
+import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain/internal';
 import { Membership } from '@steppe/gossip/di';
-import { AutopilotSettings, HealthWatch, StateReads } from '@steppe/region';
-import { ServerClocks } from '@steppe/region/internal';
+import { AutopilotSettings, HealthWatch, ServerClocks, StateReads } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

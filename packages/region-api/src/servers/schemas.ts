@@ -9,7 +9,7 @@ import {
   withEncoder,
 } from '@steppe/domain/internal';
 import { FLAG, INTEGER, listOf, TEXT, TIME, type JsonType } from '@steppe/http/schema';
-import type { RegionHealth, RegionServer, ServerHealth } from '@steppe/region';
+import type { RegionHealth, RegionServer, ServerHealth } from '@steppe/region/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import type { StateServer } from '../shared/cluster-view.js';
 

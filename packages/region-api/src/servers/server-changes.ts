@@ -1,5 +1,5 @@
 import { apiError } from '@steppe/http';
-import type { RegionServer } from '@steppe/region';
+import type { RegionServer } from '@steppe/region/internal';
 import type { Leadership, StoragePeers } from '@steppe/state';
 import { errorMessage } from '@steppe/values';
 import type { ServerChoice } from './contract.js';

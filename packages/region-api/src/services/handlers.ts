@@ -1,11 +1,10 @@
-import type { StoredService } from '@steppe/domain';
-import { json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { flagParameter } from '@steppe/http/internal';
-import { hideInstance, type StateReads } from '@steppe/region';
-import { chooseInstanceSteps } from '@steppe/region/internal';
+import type { StoredService } from '@steppe/domain/internal';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
+import { flagParameter, namespaceOf } from '@steppe/http/internal';
+import { chooseInstanceSteps, hideInstance, type StateReads } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
-import { SERVICE_INSTANCES, serviceKey, SERVICES, type StateStore, type WatchTarget } from '@steppe/state';
-import { pageSteps, SERVICE_EXISTENCE } from '@steppe/state/internal';
+import type { StateStore, WatchTarget } from '@steppe/state';
+import { pageSteps, SERVICE_EXISTENCE, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs, type Page } from '../shared/listing.js';

@@ -1,7 +1,14 @@
-import { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain';
-import { isHealthyService, serviceHealth, withoutSpared } from '@steppe/domain/internal';
+import {
+  CONSUL_SERVICE_WIRE,
+  isHealthyService,
+  SERVICE_REGISTRATION_WIRE,
+  serviceHealth,
+  withoutSpared,
+  type StoredService,
+} from '@steppe/domain/internal';
 import { eachInSteps, filterInSteps, type Steps } from '@steppe/runtime/internal';
-import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state/internal';
 import { arrayField } from '../shared/json-steps.js';
 import { rowsWhere, shownAs, type Listing } from '../shared/listing.js';
 

@@ -1,5 +1,4 @@
-import { StateReads } from '@steppe/region';
-import { EVENT_SOURCES, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { EVENT_SOURCES, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { provide } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,4 +1,4 @@
-import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain';
+import { SERVICE_REGISTRATION_WIRE } from '@steppe/domain/internal';
 import { listOf, mapOf, named, objectOf, orNull, TEXT, withFields, written } from '@steppe/http/schema';
 
 /**

@@ -1,40 +1,40 @@
 import { expect, test } from '@jest/globals';
 import { MANAGEMENT_ACL } from '@steppe/acl';
+import { JOB_WIRE, SCALING_EVENT_WIRE, type Allocation } from '@steppe/domain';
 import {
   ALLOCATION_WIRE,
   DEPLOYMENT_WIRE,
   DYNAMIC_VOLUME_WIRE,
   EVALUATION_WIRE,
-  JOB_WIRE,
-  SCALING_EVENT_WIRE,
   SERVICE_REGISTRATION_WIRE,
-  type Allocation,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import { Query, type ApiRequest, type Reply } from '@steppe/http';
-import { StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import {
-  ALLOCATIONS,
   BUILT_IN_TABLES,
-  DEPLOYMENTS,
   EngineStateStore,
   EVALUATIONS,
+  JOB_VERSIONS,
+  JOBS,
+  MemoryEngine,
+  type Leadership,
+  type StateTransaction,
+  type Table,
+} from '@steppe/state';
+import {
+  ALLOCATIONS,
+  DEPLOYMENTS,
   HOST_VOLUMES,
   JOB_CHILDREN,
-  JOB_VERSIONS,
   jobKey,
-  JOBS,
   jobVersionKey,
-  MemoryEngine,
   SCALING_EVENTS,
   SERVICE_INSTANCES,
   serviceKey,
   SERVICES,
   VARIABLES,
-  type Leadership,
-  type StateTransaction,
-  type Table,
-} from '@steppe/state';
+} from '@steppe/state/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { encodeJson, isSteppeError } from '@steppe/values';
 import { AllocationHandlers } from '../allocations/handlers.js';

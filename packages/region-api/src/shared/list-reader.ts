@@ -1,4 +1,4 @@
-import { regionError } from '@steppe/region';
+import { regionError } from '@steppe/region/internal';
 import { SystemClock, type Clock } from '@steppe/runtime';
 import { REQUEST_SLICER, type SliceOptions } from '@steppe/runtime/internal';
 import type { ListChunks } from './list-body.js';

@@ -1,34 +1,24 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
-import {
-  ANONYMOUS_TOKEN,
-  callerOfToken,
-  CallerWatch,
-  compileAcl,
-  MANAGEMENT_ACL,
-  parsePolicy,
-  type TokenResolver,
-} from '@steppe/acl';
+import { CallerWatch, compileAcl, MANAGEMENT_ACL, parsePolicy, type TokenResolver } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken } from '@steppe/acl/internal';
 import { defaultAgentConfig } from '@steppe/config';
-import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE, type Node } from '@steppe/domain';
+import { JOB_WIRE, type Node } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { routesOf, TableErrorMapper } from '@steppe/http';
 import { AclGate, ApiDispatcher, RequestPipeline, RouteTable } from '@steppe/http/internal';
-import { StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region/internal';
 import { noMetrics, silentLogger, SystemClock } from '@steppe/runtime';
 import {
-  ALLOCATIONS,
   BUILT_IN_TABLES,
   EngineStateStore,
   EVALUATIONS,
-  imageOf,
-  imagePieces,
   JOB_VERSIONS,
-  jobKey,
   JOBS,
   MemoryEngine,
-  NODES,
   type Leadership,
   type StateImage,
 } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces, jobKey, NODES } from '@steppe/state/internal';
 import { MockServer, SeededRandom } from '@steppe/testing';
 import { request as httpRequest } from 'node:http';
 import { gunzipSync } from 'node:zlib';

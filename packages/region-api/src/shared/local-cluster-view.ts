@@ -2,17 +2,11 @@ import type { AgentIdentity } from '@steppe/agent-core';
 import type { Member, Node } from '@steppe/domain';
 import { parseServerMember, type Membership } from '@steppe/gossip';
 import { whenReady } from '@steppe/http/internal';
-import {
-  awaitLeader,
-  RPC_HOLD_MS,
-  type BlockingReadOptions,
-  type ReadOptions,
-  type RegionServer,
-  type StateRead,
-  type StateReads,
-} from '@steppe/region';
+import type { BlockingReadOptions, ReadOptions, StateRead } from '@steppe/region';
+import { awaitLeader, RPC_HOLD_MS, type RegionServer, type StateReads } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
-import { NODES, type Indexed, type Leadership, type ListQuery, type StateStore } from '@steppe/state';
+import type { Indexed, Leadership, ListQuery, StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { NodePages } from '../nodes/node-pages.js';
 import type { ClusterView, MembersView, NodePage, StateServer } from './cluster-view.js';
 

@@ -1,6 +1,7 @@
-import { namespaceOf, type ApiRequest } from '@steppe/http';
-import type { Permission } from '@steppe/http/internal';
-import type { StateRead, StateReads } from '@steppe/region';
+import type { ApiRequest } from '@steppe/http';
+import { namespaceOf, type Permission } from '@steppe/http/internal';
+import type { StateRead } from '@steppe/region';
+import type { StateReads } from '@steppe/region/internal';
 import type { StateSnapshot } from '@steppe/state';
 import { blockingReadOptions } from './read-options.js';
 import type { Targets } from './watch-targets.js';

@@ -1,6 +1,6 @@
-import { namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { whenReady, type Permission } from '@steppe/http/internal';
-import type { StateReads } from '@steppe/region';
+import type { ApiRequest, Reply } from '@steppe/http';
+import { namespaceOf, whenReady, type Permission } from '@steppe/http/internal';
+import type { StateReads } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import type { StateSnapshot, Table } from '@steppe/state';
 import { EncodedLists, type ListIdentity } from './encoded-lists.js';

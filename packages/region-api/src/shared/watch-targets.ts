@@ -1,5 +1,6 @@
 import type { JobKey } from '@steppe/domain';
-import { jobKey, type RowIndexes, type StateSnapshot, type Table, type WatchTarget } from '@steppe/state';
+import type { RowIndexes, StateSnapshot, Table, WatchTarget } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 
 /** Every row that an answer is made of, and those that decide which they are. */
 export type Targets = readonly WatchTarget[] | ((snapshot: StateSnapshot) => readonly WatchTarget[]);

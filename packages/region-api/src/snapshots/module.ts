@@ -1,8 +1,7 @@
 import { StatsSection } from '@steppe/agent-core/di';
 import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { StateBackups } from '@steppe/region';
-import { regionIdentity } from '@steppe/region/internal';
+import { regionIdentity, StateBackups } from '@steppe/region/internal';
 import { Clock, MetricSource, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,5 +1,5 @@
-import { defineContract, inNamespace, LEADER_OF_REGION, ONLY_LEADER_OF_REGION, type Query } from '@steppe/http';
-import { inRequestedNamespace, RequestBody } from '@steppe/http/internal';
+import { defineContract, inNamespace, LEADER_OF_REGION, type Query } from '@steppe/http';
+import { inRequestedNamespace, ONLY_LEADER_OF_REGION, RequestBody } from '@steppe/http/internal';
 import { INTEGER, listOf, named, NAMESPACE, objectOf, PREFIX, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { READ_JOBS } from '../shared/permissions.js';

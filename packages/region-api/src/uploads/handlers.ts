@@ -1,7 +1,14 @@
 import { UPLOAD_DIGEST } from '@steppe/domain/internal';
-import { chunks, empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { regionError, type StateReads } from '@steppe/region';
-import { versionsWith, type Upload, type UploadRegistry, type UploadReplica } from '@steppe/region/internal';
+import { chunks, empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import {
+  regionError,
+  versionsWith,
+  type StateReads,
+  type Upload,
+  type UploadRegistry,
+  type UploadReplica,
+} from '@steppe/region/internal';
 import { JOB_VERSIONS } from '@steppe/state';
 import { uploadKey, UPLOADS } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';

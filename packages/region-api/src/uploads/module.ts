@@ -1,7 +1,6 @@
 import { serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { StateReads } from '@steppe/region';
-import { UploadCollector, UploadFiles, UploadRegistry, UploadReplica } from '@steppe/region/internal';
+import { StateReads, UploadCollector, UploadFiles, UploadRegistry, UploadReplica } from '@steppe/region/internal';
 import { Clock, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,6 +1,6 @@
 import { USAGE_HISTORY } from '@steppe/agent-core/internal';
-import { defineContract, inNamespace, NODE_READ, ONLY_LEADER_OF_REGION, type Query } from '@steppe/http';
-import { inRequestedNamespace } from '@steppe/http/internal';
+import { defineContract, inNamespace, type Query } from '@steppe/http';
+import { inRequestedNamespace, NODE_READ, ONLY_LEADER_OF_REGION } from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { READ_JOBS } from '../shared/permissions.js';

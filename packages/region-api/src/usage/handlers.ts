@@ -1,13 +1,13 @@
 import { encodeUsageHistory } from '@steppe/agent-core/internal';
 import type { Node } from '@steppe/domain';
 import type { Usage, UsagePoint } from '@steppe/domain/internal';
-import { json, namespaceOf, type ApiRequest } from '@steppe/http';
-import { regionError, type StateReads } from '@steppe/region';
-import type { RegionUsage } from '@steppe/region/internal';
+import { json, type ApiRequest } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
+import { regionError, type RegionUsage, type StateReads } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
-import { jobKey, JOBS, NODES, type JobRow } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+import { JOBS, type JobRow } from '@steppe/state';
+import { jobKey, listSteps, NODES } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';

@@ -1,5 +1,4 @@
-import { StateReads } from '@steppe/region';
-import { RegionUsage } from '@steppe/region/internal';
+import { RegionUsage, StateReads } from '@steppe/region/internal';
 import { Clock, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { USAGE_API } from './contract.js';

@@ -1,7 +1,14 @@
 import type { WorkloadClaim } from '@steppe/acl';
 import { VARIABLE_WIRE, type Variable, type VariableKey } from '@steppe/domain';
-import { defineContract, defineRoute, jsonBody, LEADER_OF_REGION, namespaceOf, type Query } from '@steppe/http';
-import { checkedLater, decodedBody, Permission, withFilters, type HandlerCheck } from '@steppe/http/internal';
+import { defineContract, defineRoute, jsonBody, LEADER_OF_REGION, type Query } from '@steppe/http';
+import {
+  checkedLater,
+  decodedBody,
+  namespaceOf,
+  Permission,
+  withFilters,
+  type HandlerCheck,
+} from '@steppe/http/internal';
 import { listOf, NAMESPACE, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';

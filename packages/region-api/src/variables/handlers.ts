@@ -1,7 +1,8 @@
 import type { Acl } from '@steppe/acl';
-import { encodeVariable, VARIABLE_WIRE, type Variable, type VariableKey, type VariableMetadata } from '@steppe/domain';
-import { bytes, empty, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { JSON_HEADERS } from '@steppe/http/internal';
+import { VARIABLE_WIRE, type Variable, type VariableKey } from '@steppe/domain';
+import { encodeVariable, type VariableMetadata } from '@steppe/domain/internal';
+import { bytes, empty, json, type ApiRequest, type Reply } from '@steppe/http';
+import { JSON_HEADERS, namespaceOf } from '@steppe/http/internal';
 import {
   readVariable,
   variableMetadata,
@@ -9,9 +10,9 @@ import {
   type VariableLocks,
   type VariableObstacle,
   type Variables,
-} from '@steppe/region';
-import { variableKey, VARIABLES, type VariableRow, type WatchTarget } from '@steppe/state';
-import { listSteps } from '@steppe/state/internal';
+} from '@steppe/region/internal';
+import type { WatchTarget } from '@steppe/state';
+import { listSteps, variableKey, VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';

@@ -1,5 +1,4 @@
-import { StateReads, VariableLocks, Variables } from '@steppe/region';
-import { EVENT_SOURCES, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { EVENT_SOURCES, SEARCH_CONTEXTS, StateReads, VariableLocks, Variables } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

@@ -1,11 +1,12 @@
-import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain';
-import { defineContract, inNamespace, jsonBody, LEADER_OF_REGION, namespaceOf, type RouteContract } from '@steppe/http';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain/internal';
+import { defineContract, inNamespace, jsonBody, LEADER_OF_REGION, type RouteContract } from '@steppe/http';
 import {
   checkedLater,
   decodedBody,
   flagParameter,
   inRequestedNamespace,
   inSomeNamespace,
+  namespaceOf,
   namespacePermission,
   withFilters,
 } from '@steppe/http/internal';

@@ -1,25 +1,18 @@
 import { isDeepStrictEqual } from 'node:util';
+import type { Allocation, Node, StoredVolume } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, isClientTerminal, VOLUME_CLAIM_WIRE, type DynamicVolume } from '@steppe/domain/internal';
+import { apiError, json, type ApiRequest, type Reply } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
 import {
-  DYNAMIC_VOLUME_WIRE,
-  isClientTerminal,
-  VOLUME_CLAIM_WIRE,
-  type Allocation,
-  type DynamicVolume,
-  type Node,
-  type StoredVolume,
-} from '@steppe/domain';
-import { apiError, json, namespaceOf, type ApiRequest, type Reply } from '@steppe/http';
-import { unknownClaim, usersOf, withState, type HostVolumes, type StateReads } from '@steppe/region';
-import { emptyVolumeWarning } from '@steppe/region/internal';
-import {
-  ALLOCATIONS,
-  HOST_VOLUMES,
-  NODES,
-  VOLUME_CLAIMS,
-  type StateReader,
-  type StateStore,
-  type WatchTarget,
-} from '@steppe/state';
+  emptyVolumeWarning,
+  unknownClaim,
+  usersOf,
+  withState,
+  type HostVolumes,
+  type StateReads,
+} from '@steppe/region/internal';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';

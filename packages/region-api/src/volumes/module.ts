@@ -1,5 +1,4 @@
-import { HostVolumes, StateReads } from '@steppe/region';
-import { EVENT_SOURCES, SEARCH_CONTEXTS } from '@steppe/region/internal';
+import { EVENT_SOURCES, HostVolumes, SEARCH_CONTEXTS, StateReads } from '@steppe/region/internal';
 import { Clock, provide, Random } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';

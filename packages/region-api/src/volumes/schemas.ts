@@ -1,4 +1,4 @@
-import { DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE } from '@steppe/domain/internal';
 import {
   accepted,
   called,

@@ -1,7 +1,10 @@
-import { bootstrapToken, newAclId, parseResetIndex } from '@steppe/acl';
-import { isSameDigest, secretDigest, type AclToken } from '@steppe/domain';
+import { bootstrapToken } from '@steppe/acl';
+import { newAclId, parseResetIndex } from '@steppe/acl/internal';
+import type { AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS, type Indexed, type StateStore } from '@steppe/state';
+import type { Indexed, StateStore } from '@steppe/state';
+import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS } from '@steppe/state/internal';
 import { decodeAsciiText, SteppeError, type Secret } from '@steppe/values';
 import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';

@@ -1,9 +1,10 @@
-import { policiesOfWorkload, type ResolvedCaller, type TokenResolver } from '@steppe/acl';
-import { TokenReference } from '@steppe/acl/internal';
+import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
+import { policiesOfWorkload, TokenReference } from '@steppe/acl/internal';
 import { encodeAclPolicy, encodeAclRole, encodeAclToken } from '@steppe/domain';
 import { AclGetPolicies, AclGetRoles, AclWhoAmI, AclWorkload } from '@steppe/region-client/internal';
 import { rpcEndpoint, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
-import { ACL_ROLES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { ownPolicyNames, ownRoleIds } from './own-rights.js';

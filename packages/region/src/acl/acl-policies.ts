@@ -1,6 +1,7 @@
 import { preparePolicy, type AclResource } from '@steppe/acl';
 import type { AclPolicy } from '@steppe/domain';
-import { ACL_POLICIES, type Indexed, type StateStore } from '@steppe/state';
+import type { Indexed, StateStore } from '@steppe/state';
+import { ACL_POLICIES } from '@steppe/state/internal';
 
 /** Writes ACL policies. */
 export class AclPolicies {

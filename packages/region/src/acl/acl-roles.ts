@@ -1,6 +1,8 @@
-import { newAclId, prepareRole } from '@steppe/acl';
+import { prepareRole } from '@steppe/acl';
+import { newAclId } from '@steppe/acl/internal';
 import type { AclRole } from '@steppe/domain';
-import { ACL_POLICIES, ACL_ROLES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 
 export function roleByName(reader: StateReader, name: string): AclRole | undefined {

@@ -1,14 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeAclToken } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import {
-  ACL_TOKENS,
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  MemoryEngine,
-  ONE_TIME_TOKENS,
-  type Leadership,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
+import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state/internal';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { AclTokenGc, type AclTokenGcOptions } from './acl-token-gc.js';
 

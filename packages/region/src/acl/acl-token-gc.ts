@@ -1,8 +1,8 @@
 import type { AclToken } from '@steppe/domain';
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { CLOCK_DOUBT_MS, ClockWatch, Duty } from '@steppe/runtime/internal';
-import { ACL_TOKENS, ONE_TIME_TOKENS, type Leadership, type StateStore } from '@steppe/state';
-import { JOIN_TOKENS } from '@steppe/state/internal';
+import type { Leadership, StateStore } from '@steppe/state';
+import { ACL_TOKENS, JOIN_TOKENS, ONE_TIME_TOKENS } from '@steppe/state/internal';
 import { nanosecondsToMs } from '@steppe/values';
 
 export interface AclTokenGcOptions {

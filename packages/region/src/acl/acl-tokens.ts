@@ -1,7 +1,10 @@
-import { newAclId, prepareToken, type TokenLimits } from '@steppe/acl';
-import { secretDigest, type AclRole, type AclToken, type RoleLink } from '@steppe/domain';
+import { prepareToken, type TokenLimits } from '@steppe/acl';
+import { newAclId } from '@steppe/acl/internal';
+import type { AclRole, AclToken, RoleLink } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { ACL_ROLES, ACL_TOKENS, NODE_SECRETS, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { ACL_ROLES, ACL_TOKENS, NODE_SECRETS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';

@@ -1,5 +1,5 @@
 import { DutyService, replaceFile } from '@steppe/runtime/internal';
-import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY } from '@steppe/state';
+import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY } from '@steppe/state/internal';
 import { existsSync } from 'node:fs';
 import type { AclBootstrapDeps } from './acl-bootstrap.js';
 import { expectsBootstrap, lostStateText, type BootstrapFiles } from './bootstrap-files.js';

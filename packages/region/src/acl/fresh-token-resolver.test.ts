@@ -1,12 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import {
-  ANONYMOUS_TOKEN,
-  callerOfToken,
-  MANAGEMENT_ACL,
-  permissionDenied,
-  tokenExpired,
-  type TokenResolver,
-} from '@steppe/acl';
+import { MANAGEMENT_ACL, type TokenResolver } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken, permissionDenied, tokenExpired } from '@steppe/acl/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { FreshTokenResolver } from './fresh-token-resolver.js';

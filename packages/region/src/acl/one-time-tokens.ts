@@ -1,7 +1,10 @@
-import { isExpired, makeOneTimeToken, newAclId } from '@steppe/acl';
-import { isSameDigest, secretDigest, type AclToken, type OneTimeToken } from '@steppe/domain';
+import { makeOneTimeToken } from '@steppe/acl';
+import { isExpired, newAclId } from '@steppe/acl/internal';
+import type { AclToken, OneTimeToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { ACL_TOKENS, ONE_TIME_TOKENS, type Indexed, type StateStore } from '@steppe/state';
+import type { Indexed, StateStore } from '@steppe/state';
+import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';

@@ -1,5 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
-import { ACL_ROLES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state/internal';
 
 /** Ids of the roles in a caller's token. */
 export const ownRoleIds = ({ token }: ResolvedCaller): ReadonlySet<string> => new Set(token?.roles.map(({ id }) => id));

@@ -1,6 +1,7 @@
 import type { AclSource, NodeIdentity } from '@steppe/acl';
 import type { AclPolicy, AclRole, AclToken } from '@steppe/domain';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
 import { attachablePolicies, policyNamed } from './stored-policies.js';
 
 /** Looks up tokens, roles and policies in this server's copy of the state. */

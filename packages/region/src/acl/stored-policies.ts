@@ -1,6 +1,6 @@
 import type { AclPolicy } from '@steppe/domain';
-import { ACL_POLICIES, type StateReader } from '@steppe/state';
-import { UNREADABLE_POLICY } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { ACL_POLICIES, UNREADABLE_POLICY } from '@steppe/state/internal';
 import { rowUnreadable, unreadableIn } from '../unreadable/unreadable-rows.js';
 
 /** Looks up a policy of a token or role, including the placeholder that an unreadable role refers to. */

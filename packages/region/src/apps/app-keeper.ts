@@ -1,8 +1,8 @@
 import type { JobKey } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { TimeSlicer, type Startable } from '@steppe/runtime';
-import { jobKey, JOBS, NAMESPACES, SCHEDULER_CONFIGURATION } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import { JOBS } from '@steppe/state';
+import { APPS, jobKey, NAMESPACES, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { CommitDuty, type CommitDutyDeps } from './commit-duty.js';
 import type { CronFollower } from './cron-follower.js';

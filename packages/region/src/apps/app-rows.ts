@@ -1,7 +1,7 @@
 import { JOB_WIRE, type Allocation, type Job, type JobKey } from '@steppe/domain';
 import { isAppService, splitJobId, STEP_PART } from '@steppe/domain/apps/internal';
-import { JOB_VERSIONS, jobKey, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
-import { APP_CONTENTS, APPS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
+import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
+import { APP_CONTENTS, APPS, jobKey, jobVersionKey, type AppRecord, type StoredRelease } from '@steppe/state/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { jobVersion, jobVersions, readJob } from '../scheduling/job-rows.js';
 import { appKeyOf, cronKey, cronNameOf, MAX_CRON_TASKS, succeededStep } from './app-jobs.js';

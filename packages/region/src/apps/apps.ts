@@ -1,9 +1,9 @@
-import { warningText, type Job, type JobKey } from '@steppe/domain';
+import type { Job, JobKey } from '@steppe/domain';
+import { isSameJob, warningText } from '@steppe/domain/internal';
 import { APP_META, cronId, isAppPart, isAppService, partId } from '@steppe/domain/apps/internal';
-import { isSameJob } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock } from '@steppe/runtime';
-import { jobKey, JOBS, type StateReader, type StateStore } from '@steppe/state';
-import { APPS, type AppRecord } from '@steppe/state/internal';
+import { JOBS, type StateReader, type StateStore } from '@steppe/state';
+import { APPS, jobKey, type AppRecord } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';

@@ -1,7 +1,8 @@
-import { DEFAULT_NAMESPACE, type JobKey } from '@steppe/domain';
+import type { JobKey } from '@steppe/domain';
+import { DEFAULT_NAMESPACE } from '@steppe/domain/internal';
 import { isAppService } from '@steppe/domain/apps/internal';
-import { jobKey, NAMESPACES, type StateReader } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { APPS, jobKey, NAMESPACES } from '@steppe/state/internal';
 import { readJob } from '../scheduling/job-rows.js';
 import { appKeyOf, cronNameOf } from './app-jobs.js';
 

@@ -1,8 +1,16 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { isSameRelease } from '@steppe/domain/internal';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader } from '@steppe/state';
-import { APP_CONTENTS, APPS, type AppRecord, type StoredCronTask, type StoredRelease } from '@steppe/state/internal';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import {
+  APP_CONTENTS,
+  APPS,
+  jobKey,
+  jobVersionKey,
+  type AppRecord,
+  type StoredCronTask,
+  type StoredRelease,
+} from '@steppe/state/internal';
 import { readNamespace } from '../jobs/store-job.js';
 import { newestDeployments, waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob, jobOfRow, jobVersions, readJob } from '../scheduling/job-rows.js';

@@ -1,8 +1,16 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeAclPolicy, decodeAclRole, decodeAclToken } from '@steppe/domain';
 import { decodeAuthMethodChange, decodeBindingRuleChange, secretsOf } from '@steppe/domain/internal';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, imageOf, imagePieces, SIGNING_KEYS } from '@steppe/state';
-import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import {
+  ACL_POLICIES,
+  ACL_ROLES,
+  ACL_TOKENS,
+  AUTH_METHODS,
+  BINDING_RULES,
+  imageOf,
+  imagePieces,
+  SIGNING_KEYS,
+} from '@steppe/state/internal';
 import { AclTokens } from '../acl/acl-tokens.js';
 import type { ReplicaDeps } from '../replication/replica.js';
 import { RegionFixture } from '../testing/region-fixture.js';

@@ -1,7 +1,7 @@
 import type { AclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
-import { ACL_TOKENS, type Indexed, type StateReader, type StateStore } from '@steppe/state';
-import { AUTH_METHODS } from '@steppe/state/internal';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { ACL_TOKENS, AUTH_METHODS } from '@steppe/state/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 import { fillTemplate } from './name-template.js';
 

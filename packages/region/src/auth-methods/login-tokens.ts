@@ -1,18 +1,11 @@
-import { isExpired, newAclId, prepareToken, type TokenLimits } from '@steppe/acl';
+import { prepareToken, type TokenLimits } from '@steppe/acl';
+import { isExpired, newAclId } from '@steppe/acl/internal';
 import { decodeAclToken, type AclToken } from '@steppe/domain';
 import type { AuthMethod } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
-import {
-  ACL_POLICIES,
-  ACL_ROLES,
-  ACL_TOKENS,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
-import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { nowNs } from '../acl/acl-clock.js';
 import { roleByName } from '../acl/acl-roles.js';

@@ -1,5 +1,4 @@
-import { newAclId } from '@steppe/acl';
-import { hashOf, isTooLong, problemList, requestInvalid } from '@steppe/acl/internal';
+import { hashOf, isTooLong, newAclId, problemList, requestInvalid } from '@steppe/acl/internal';
 import type { BindingRule, BindingRuleChange } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';

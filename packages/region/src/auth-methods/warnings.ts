@@ -1,6 +1,7 @@
 import { OBJECT_NAME } from '@steppe/acl/internal';
 import { isSigningAlgorithm, type AuthMethod, type AuthMethodConfig, type BindingRule } from '@steppe/domain/internal';
-import { ACL_POLICIES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { ACL_POLICIES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { createPublicKey } from 'node:crypto';
 import { roleByName } from '../acl/acl-roles.js';

@@ -1,14 +1,14 @@
 import { continuesFrom, type RegionStamp } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
+import type { StateReader, StateSnapshot, StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
   NODE_SECRETS,
   NODES,
-  type StateReader,
-  type StateSnapshot,
-  type StateTransaction,
-} from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
+  REGION_IDENTITY,
+  REGION_IDENTITY_KEY,
+  type RegionIdentity,
+} from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { displacedUpTo } from '../nodes/alloc-tombstones.js';
 

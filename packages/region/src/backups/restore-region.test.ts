@@ -1,6 +1,6 @@
 import { afterEach, expect, test } from '@jest/globals';
-import { NODES, saveState } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
+import { saveState } from '@steppe/state';
+import { NODES, REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';

@@ -1,6 +1,6 @@
 import type { Random } from '@steppe/runtime';
-import { NODES, restoreState, type StateImage, type StateReader, type StateStore } from '@steppe/state';
-import { REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
+import { restoreState, type StateImage, type StateReader, type StateStore } from '@steppe/state';
+import { NODES, REGION_IDENTITY, REGION_IDENTITY_KEY, type RegionIdentity } from '@steppe/state/internal';
 import { withCurrentAttachments } from '../csi/restored-attachments.js';
 import { regionIdentity } from './region-identity.js';
 

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { inspectState, MemoryEngine, NAMESPACES, EngineStateStore, SingleServerLeadership } from '@steppe/state';
+import { inspectState, MemoryEngine, EngineStateStore, SingleServerLeadership } from '@steppe/state';
+import { NAMESPACES } from '@steppe/state/internal';
 import { noMetrics } from '@steppe/runtime';
 import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { createReadStream, mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

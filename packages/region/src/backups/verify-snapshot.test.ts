@@ -1,7 +1,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
-import { EngineStateStore, MemoryEngine, saveState, SIGNING_KEYS, VARIABLES } from '@steppe/state';
-import { protectedSigningKeys } from '@steppe/state/internal';
+import { EngineStateStore, MemoryEngine, saveState } from '@steppe/state';
+import { protectedSigningKeys, SIGNING_KEYS, VARIABLES } from '@steppe/state/internal';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { PassThrough } from 'node:stream';

@@ -1,14 +1,14 @@
+import { JOBS, type SnapshotSummary, type StateReader } from '@steppe/state';
 import {
   ACL_TOKENS,
-  JOBS,
+  CSI_VOLUMES,
+  loadSnapshot,
   NODES,
+  UPLOADS,
   variableKey,
   VARIABLES,
-  type SnapshotSummary,
-  type StateReader,
   type VariableRow,
-} from '@steppe/state';
-import { CSI_VOLUMES, loadSnapshot, UPLOADS } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import { isSteppeError, type Secret } from '@steppe/values';
 import { isInUse, type Upload } from '../uploads/upload-rows.js';
 import { openItems } from '../variables/items-cipher.js';

@@ -1,8 +1,8 @@
 import type { Node } from '@steppe/domain';
 import type { Clock, Logger } from '@steppe/runtime';
 import { DutyService } from '@steppe/runtime/internal';
-import { NODES, type Leadership, type StateReader, type StateStore, type WatchTarget } from '@steppe/state';
-import { CSI_ATTACHERS, CSI_VOLUMES } from '@steppe/state/internal';
+import type { Leadership, StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { CSI_ATTACHERS, CSI_VOLUMES, NODES } from '@steppe/state/internal';
 import { controllerCapabilities } from './plugin-calls.js';
 
 interface AttacherRecordsDeps {

@@ -1,21 +1,17 @@
-import { isClientTerminal, volumeName, type Allocation, type Node } from '@steppe/domain';
+import type { Allocation, Node } from '@steppe/domain';
+import { isClientTerminal, volumeName } from '@steppe/domain/internal';
 import { isPermanentCsiFailure, type CsiFailure, type CsiGrant } from '@steppe/domain/csi/internal';
 import { Backoff, type Clock, type Logger } from '@steppe/runtime';
+import type { StateReader, StateStore, StateTransaction, WatchTarget } from '@steppe/state';
 import {
   ALLOCATIONS,
-  NODES,
-  SCHEDULER_CONFIGURATION,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-  type WatchTarget,
-} from '@steppe/state';
-import {
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiAttachmentKey,
   csiRivalsValue,
   csiVolumeKey,
+  NODES,
+  SCHEDULER_CONFIGURATION,
   type CsiAttachmentRow,
 } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';

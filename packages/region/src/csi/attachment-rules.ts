@@ -1,4 +1,5 @@
-import { isClientTerminal, isServerTerminal, volumeName, type Allocation, type VolumeRequest } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, volumeName, type VolumeRequest } from '@steppe/domain/internal';
 import {
   claimsConflict,
   isSingleNodeMode,
@@ -7,13 +8,15 @@ import {
   type CsiClaimReply,
   type CsiGrant,
 } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, NODES, type StateReader, type Unindexed } from '@steppe/state';
+import type { StateReader, Unindexed } from '@steppe/state';
 import {
+  ALLOCATIONS,
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiAttachmentKey,
   csiRivalsValue,
   csiVolumeKey,
+  NODES,
   type CsiAttachmentRow,
   type CsiVolumeRow,
 } from '@steppe/state/internal';

@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE, type Allocation, type Node } from '@steppe/domain';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, imageOf, imagePieces, NODES } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, imageOf, imagePieces, NODES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { putCsiHold } from '../import/csi-holds.js';
 import { deleteJob } from '../scheduling/job-rows.js';

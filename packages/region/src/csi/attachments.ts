@@ -1,8 +1,16 @@
-import { volumeName, type Allocation, type NodeCredentials, type VolumeRequest } from '@steppe/domain';
+import type { Allocation, NodeCredentials } from '@steppe/domain';
+import { volumeName, type VolumeRequest } from '@steppe/domain/internal';
 import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import type { Phase, Startable } from '@steppe/runtime';
-import { ALLOCATIONS, NODES, type Leadership, type StateReader } from '@steppe/state';
-import { CSI_ATTACHMENTS, csiAttachmentKey, csiRivalsValue, csiVolumeKey } from '@steppe/state/internal';
+import type { Leadership, StateReader } from '@steppe/state';
+import {
+  ALLOCATIONS,
+  CSI_ATTACHMENTS,
+  csiAttachmentKey,
+  csiRivalsValue,
+  csiVolumeKey,
+  NODES,
+} from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { AttacherRecords } from './attacher-records.js';

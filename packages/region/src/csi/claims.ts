@@ -1,7 +1,8 @@
-import { isServerTerminal, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain/internal';
 import type { CsiClaim } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, NODES, type StateReader } from '@steppe/state';
-import { csiVolumeKey } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, csiVolumeKey, NODES } from '@steppe/state/internal';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 
 export interface HeldClaim {

@@ -1,6 +1,6 @@
 import { isWriteClaim } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
-import type { CsiAttachmentRow } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, type CsiAttachmentRow } from '@steppe/state/internal';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { hasSafeguard } from '../settings/safeguards.js';
 import { isNodeLost, type HeldClaim } from './claims.js';

@@ -1,4 +1,5 @@
-import type { Job, TaskGroup, VolumeRequest } from '@steppe/domain';
+import type { Job, TaskGroup } from '@steppe/domain';
+import type { VolumeRequest } from '@steppe/domain/internal';
 import { claimsConflict } from '@steppe/domain/csi/internal';
 import type { StateReader } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';

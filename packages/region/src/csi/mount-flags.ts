@@ -1,4 +1,4 @@
-import type { VolumeRequest } from '@steppe/domain';
+import type { VolumeRequest } from '@steppe/domain/internal';
 import { hasReadOnlyFlag } from '@steppe/domain/csi/internal';
 import type { StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';

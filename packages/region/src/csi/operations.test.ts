@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
 import { CSI_VOLUME_SPEC_WIRE, type CsiCall } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS } from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_VOLUMES } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { csiPluginOf, csiVolumeOf, runningPlugin } from '../testing/csi-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';

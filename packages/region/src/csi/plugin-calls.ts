@@ -1,4 +1,5 @@
-import { isClientTerminal, type Node } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import {
   CSI_CALL_TIMEOUT_MS,
   CSI_REPLIES,
@@ -12,7 +13,8 @@ import {
 import { fields, request, truncatedText } from '@steppe/domain/schema/internal';
 import type { Clock } from '@steppe/runtime';
 import { FairSemaphore, peerTimers, raceDeadline } from '@steppe/runtime/internal';
-import { ALLOCATIONS, NODES, type StateReader, type StateStore } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import * as v from 'valibot';
 import { jobOfAllocation } from '../scheduling/job-rows.js';

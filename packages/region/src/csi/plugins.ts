@@ -1,7 +1,8 @@
-import { isTerminalAllocation, type Job, type JobKey, type Node, type TaskGroup } from '@steppe/domain';
+import type { Job, JobKey, Node, TaskGroup } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import type { CsiControllerPlugin } from '@steppe/domain/csi/internal';
-import { JOB_VERSIONS, jobKey, NODES, type RowIndexes, type StateReader } from '@steppe/state';
-import { CSI_ATTACHERS, CSI_VOLUMES, csiPluginIdsOf } from '@steppe/state/internal';
+import { JOB_VERSIONS, type RowIndexes, type StateReader } from '@steppe/state';
+import { CSI_ATTACHERS, CSI_VOLUMES, csiPluginIdsOf, jobKey, NODES } from '@steppe/state/internal';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { isNodeLost } from './claims.js';
 

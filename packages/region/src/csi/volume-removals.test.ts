@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
-import { ALLOCATIONS } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, csiAttachmentKey } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { csiPluginOf, csiVolumeOf, runningPlugin } from '../testing/csi-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';

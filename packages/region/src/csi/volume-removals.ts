@@ -1,10 +1,12 @@
-import { isServerTerminal, type Allocation } from '@steppe/domain';
-import { NODES, type Indexed, type StateReader, type StateTransaction } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain/internal';
+import type { Indexed, StateReader, StateTransaction } from '@steppe/state';
 import {
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiAttachmentKey,
   csiVolumeKey,
+  NODES,
   type CsiAttachmentRow,
   type CsiVolumeRow,
 } from '@steppe/state/internal';

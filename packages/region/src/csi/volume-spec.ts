@@ -1,5 +1,5 @@
 import { isDeepStrictEqual } from 'node:util';
-import { problemText } from '@steppe/domain';
+import { problemText } from '@steppe/domain/internal';
 import { REDACTED_MOUNT_FLAGS, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import type { RowIndexes } from '@steppe/state';
 import type { CsiVolumeRow } from '@steppe/state/internal';

@@ -1,5 +1,6 @@
-import { ALLOCATIONS, type StateReader, type WatchTarget } from '@steppe/state';
+import type { StateReader, WatchTarget } from '@steppe/state';
 import {
+  ALLOCATIONS,
   CSI_ATTACHMENTS,
   CSI_VOLUMES,
   csiVolumeKey,

@@ -1,4 +1,5 @@
-import { isClientTerminal, newEvaluation, type Allocation, type Job } from '@steppe/domain';
+import { newEvaluation, type Allocation, type Job } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { isSteppeError } from '@steppe/values';

@@ -1,6 +1,7 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
 import type { DeploymentView } from '@steppe/scheduler';
-import { ALLOCATIONS, DEPLOYMENTS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey } from '@steppe/state/internal';
 import { recordRollout } from '../apps/app-rows.js';
 import { revertibleVersions } from '../jobs/stable-versions.js';
 import { newestDeployments } from '../scheduling/job-activity.js';

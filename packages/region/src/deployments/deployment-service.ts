@@ -1,6 +1,7 @@
 import type { Phase, Startable } from '@steppe/runtime';
 import type { DeploymentWatcher } from '@steppe/scheduler';
-import { ALLOCATIONS, DEPLOYMENTS, type Commit, type Leadership, type StateStore } from '@steppe/state';
+import type { Commit, Leadership, StateStore } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 
 export interface DeploymentServiceDeps {
   readonly watcher: DeploymentWatcher;

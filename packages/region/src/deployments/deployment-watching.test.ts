@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { DEPLOYMENT_TEXTS, type Allocation, type Deployment, type Evaluation } from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS } from '@steppe/domain/internal';
 import { DeploymentWatcher } from '@steppe/scheduler';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { markVersion } from '../scheduling/version-marks.js';
 import { deploy, PROGRESS_MS, type DeployOptions } from '../testing/deploy.js';

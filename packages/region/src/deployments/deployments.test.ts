@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { DEPLOYMENT_TEXTS, type Allocation, type Deployment } from '@steppe/domain';
-import { DEPLOYMENTS, MemoryEngine } from '@steppe/state';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS } from '@steppe/domain/internal';
+import { MemoryEngine } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { deploy, PROGRESS_MS, type DeployOptions } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 

@@ -1,14 +1,10 @@
-import { DEPLOYMENT_TEXTS, isActiveDeployment, problemText, type Allocation, type Deployment } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, problemText } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import {
-  failedDeployment,
-  pausedOrResumed,
-  promotion,
-  withHealth,
-  type DeploymentChange,
-  type DeploymentView,
-} from '@steppe/scheduler';
-import { ALLOCATIONS, type StateStore, type StateTransaction } from '@steppe/state';
+import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
+import { failedDeployment, pausedOrResumed, promotion, withHealth } from '@steppe/scheduler/internal';
+import type { StateStore, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';

@@ -1,5 +1,4 @@
-import { sameSpecification } from '@steppe/domain';
-import { parseRollback } from '@steppe/domain/internal';
+import { parseRollback, sameSpecification } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
 import { objectionsOf, type Review } from '../jobs/admission/verdict.js';

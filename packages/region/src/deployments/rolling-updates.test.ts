@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { isTerminalAllocation, type Allocation } from '@steppe/domain';
-import { DEPLOYMENTS } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 

@@ -1,6 +1,7 @@
 import type { Clock, Random } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore, DeploymentView } from '@steppe/scheduler';
-import { DEPLOYMENTS, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';
 import type { JobSettings } from '../jobs/job-settings.js';

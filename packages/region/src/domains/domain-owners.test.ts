@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { NAMESPACES } from '@steppe/state';
-import { DOMAIN_OWNERS } from '@steppe/state/internal';
+import { DOMAIN_OWNERS, NAMESPACES } from '@steppe/state/internal';
 import { putServices } from '../services/service-writes.js';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
 import { DomainOwners } from './domain-owners.js';

@@ -2,8 +2,8 @@ import type { Job, JobKey } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsOfJob, INGRESS_JOB, INGRESS_META, isIngress, NAMESPACE_TERMS } from '@steppe/domain/internal';
-import { JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
-import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
+import { JOB_VERSIONS, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { APPS, DOMAIN_OWNERS, jobKey, jobVersionKey } from '@steppe/state/internal';
 import * as v from 'valibot';
 import { servingRelease } from '../apps/releases.js';
 

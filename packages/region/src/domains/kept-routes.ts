@@ -12,7 +12,8 @@ import {
   type IngressUse,
   type RoutedPart,
 } from '@steppe/domain/internal';
-import { ALLOCATIONS, NODES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { readDemands, useOf, type Demand, type RoutedInstance } from './route-demands.js';
 import { replaceGuards, servesAnyOf, type StandIn } from './route-guards.js';
 

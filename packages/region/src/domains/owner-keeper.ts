@@ -1,7 +1,7 @@
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { TimeSlicer, type Startable } from '@steppe/runtime';
-import { JOB_VERSIONS, jobKey } from '@steppe/state';
-import { APPS, DOMAIN_OWNERS } from '@steppe/state/internal';
+import { JOB_VERSIONS } from '@steppe/state';
+import { APPS, DOMAIN_OWNERS, jobKey } from '@steppe/state/internal';
 import { CommitDuty, type CommitDutyDeps } from '../apps/commit-duty.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { DomainOwners, readClaim, recordOwners } from './domain-owners.js';

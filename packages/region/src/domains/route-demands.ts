@@ -1,11 +1,11 @@
 // What the jobs of a namespace ask of the ingress: by their specifications, and by the instances that they have.
-import { isLaunchedOnly, type Allocation, type Job, type StoredService, type TaskGroup } from '@steppe/domain';
-import { isAppService } from '@steppe/domain/apps/internal';
+import type { Allocation, Job, TaskGroup } from '@steppe/domain';
 import {
   appPart,
   combineUse,
   domainPart,
   instancePart,
+  isLaunchedOnly,
   isTraefikTag,
   NO_USE,
   routedAppTags,
@@ -13,16 +13,11 @@ import {
   UseTally,
   type IngressUse,
   type RoutedPart,
+  type StoredService,
 } from '@steppe/domain/internal';
-import {
-  ALLOCATIONS,
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  SERVICE_INSTANCES,
-  type StateReader,
-} from '@steppe/state';
+import { isAppService } from '@steppe/domain/apps/internal';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { domainsOf, findJob, findServing, readClaim, type Claim } from './domain-owners.js';
 
 export interface RoutedInstance {

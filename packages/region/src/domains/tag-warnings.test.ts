@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { NAMESPACES } from '@steppe/state';
+import { NAMESPACES } from '@steppe/state/internal';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
 
 test('a job is told of the tags that are left out, if its namespace is served and not trusted', async () => {

@@ -1,5 +1,5 @@
 import { encodeAclPolicy, encodeAclRole, encodeAclTokenStub, NODE_POOL_WIRE } from '@steppe/domain';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, NODE_POOLS } from '@steppe/state';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS, NODE_POOLS } from '@steppe/state/internal';
 import { tableEvents } from './event-source.js';
 import { SERVICE_EVENTS } from './service-events.js';
 import { VARIABLE_EVENTS } from './variable-events.js';

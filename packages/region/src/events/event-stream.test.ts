@@ -1,5 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
-import { EVALUATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { EventFilter } from '@steppe/region-client';
 import { EVALUATIONS, StateSnapshot, type Commit } from '@steppe/state';
 import { SimClock } from '@steppe/testing';

@@ -1,5 +1,6 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
-import { jobKey, JOBS, type Commit } from '@steppe/state';
+import { JOBS, type Commit } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { isNew } from './written-rows.js';
 
 /** Event types by trigger, for evaluations that are created in the same commit as the change that triggers them. */

@@ -1,5 +1,5 @@
-import { SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain';
-import { SERVICE_INSTANCES } from '@steppe/state';
+import { SERVICE_REGISTRATION_WIRE, type StoredService } from '@steppe/domain/internal';
+import { SERVICE_INSTANCES } from '@steppe/state/internal';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';
 import type { EventTopic, StateEvent } from './state-event.js';

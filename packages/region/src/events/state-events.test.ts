@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { NODE_POOL_WIRE } from '@steppe/domain';
-import { NODE_POOLS, type Commit } from '@steppe/state';
+import type { Commit } from '@steppe/state';
+import { NODE_POOLS } from '@steppe/state/internal';
 import { deleteJob } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { summarizeEvents } from '../testing/summarize-events.js';

@@ -1,24 +1,11 @@
-import {
-  DEPLOYMENT_WIRE,
-  encodeAllocation,
-  encodeNode,
-  EVALUATION_WIRE,
-  JOB_WIRE,
-  type Job,
-  type JobKey,
-  type Node,
-} from '@steppe/domain';
-import { redactEvaluation } from '@steppe/domain/internal';
+import { encodeNode, JOB_WIRE, type Job, type JobKey, type Node } from '@steppe/domain';
+import { DEPLOYMENT_WIRE, encodeAllocation, EVALUATION_WIRE, redactEvaluation } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
 import { eachInSteps, runSync, SharedSteps, type Steps } from '@steppe/runtime/internal';
 import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
   EVALUATIONS,
   JOB_VERSIONS,
   JOBS,
-  jobVersionKey,
-  NODES,
   type Commit,
   type JobRow,
   type Mutation,
@@ -27,6 +14,7 @@ import {
   type StateStore,
   type Table,
 } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobVersionKey, NODES } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 import { readJob } from '../scheduling/job-rows.js';
 import { DEFAULT_SOURCES } from './built-in-sources.js';

@@ -1,5 +1,5 @@
-import { encodeVariable } from '@steppe/domain';
-import { VARIABLES, type VariableRow } from '@steppe/state';
+import { encodeVariable } from '@steppe/domain/internal';
+import { VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { variableMetadata } from '../variables/change-variable.js';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';

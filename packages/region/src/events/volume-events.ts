@@ -1,5 +1,7 @@
-import { DYNAMIC_VOLUME_WIRE, type DynamicVolume, type StoredVolume } from '@steppe/domain';
-import { HOST_VOLUMES, NODES, type Mutation, type StateReader } from '@steppe/state';
+import type { StoredVolume } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain/internal';
+import type { Mutation, StateReader } from '@steppe/state';
+import { HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { withState } from '../volumes/host-volumes.js';
 import type { EventSource } from './event-source.js';
 import { lazyEvent } from './lazy-event.js';

@@ -1,5 +1,6 @@
 import { runSync, type Steps } from '@steppe/runtime/internal';
-import { readRow, type Commit, type Mutation, type RowIndexes, type StateReader, type Table } from '@steppe/state';
+import type { Commit, Mutation, RowIndexes, StateReader, Table } from '@steppe/state';
+import { readRow } from '@steppe/state/internal';
 
 /** A row that a commit writes, and its mutation. */
 export interface WrittenRow<Row> {

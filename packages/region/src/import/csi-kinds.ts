@@ -1,4 +1,5 @@
-import { integer, list, object, text, textList, textMap, wireSchema } from '@steppe/domain';
+import { integer, list, object, text } from '@steppe/domain';
+import { textList, textMap, wireSchema } from '@steppe/domain/internal';
 import { CSI_TOPOLOGY_WIRE, CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import type { StateReader } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey, IMPORT_RECORDS, importKey } from '@steppe/state/internal';

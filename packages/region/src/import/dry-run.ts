@@ -1,5 +1,6 @@
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, SIGNING_KEYS } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import type { ImportResult } from './import-result.js';

@@ -1,5 +1,7 @@
-import type { Job, JobKey, JobStatus } from '@steppe/domain';
-import { jobKey, JOBS, type JobRow, type StateReader } from '@steppe/state';
+import type { Job, JobKey } from '@steppe/domain';
+import type { JobStatus } from '@steppe/domain/internal';
+import { JOBS, type JobRow, type StateReader } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { newEvaluation } from '@steppe/domain';
-import { JOB_SUBMISSIONS, JOBS } from '@steppe/state';
+import { JOBS } from '@steppe/state';
+import { JOB_SUBMISSIONS } from '@steppe/state/internal';
 import { groupSpec } from '@steppe/testing';
 import { SERVER_AUTHOR } from '../jobs/store-job.js';
 import { jobVersion, jobVersions } from '../scheduling/job-rows.js';

@@ -1,17 +1,22 @@
-import { isLaunchedOnly, newEvaluation, problemText, type Job, type JobKey, type JobSubmission } from '@steppe/domain';
+import { newEvaluation, type Job, type JobKey, type JobSubmission } from '@steppe/domain';
+import { isLaunchedOnly, problemText } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import {
-  JOB_SUBMISSIONS,
   JOB_VERSIONS,
-  jobKey,
   JOBS,
-  jobVersionKey,
   type JobRow,
   type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
-import { IMPORT_RECORDS, importKey, type ImportRecord } from '@steppe/state/internal';
+import {
+  IMPORT_RECORDS,
+  importKey,
+  JOB_SUBMISSIONS,
+  jobKey,
+  jobVersionKey,
+  type ImportRecord,
+} from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';

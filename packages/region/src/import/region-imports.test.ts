@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { NODE_POOL_WIRE } from '@steppe/domain';
 import { decodeAuthMethodChange } from '@steppe/domain/internal';
-import { ACL_TOKENS, NODE_POOLS, VARIABLES } from '@steppe/state';
-import { AUTH_METHODS, IMPORT_RECORDS } from '@steppe/state/internal';
+import { ACL_TOKENS, AUTH_METHODS, IMPORT_RECORDS, NODE_POOLS, VARIABLES } from '@steppe/state/internal';
 import { AuthMethods } from '../auth-methods/auth-methods.js';
 import { openSecrets } from '../auth-methods/method-secrets.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';

@@ -1,20 +1,13 @@
 import {
-  DEFAULT_NAMESPACE,
   NAMESPACE_WIRE,
   NODE_POOL_WIRE,
   SCHEDULER_CONFIGURATION_WIRE,
   type Namespace,
   type SchedulerConfiguration,
 } from '@steppe/domain';
-import { encodeNamespace, encodeSchedulerConfiguration } from '@steppe/domain/internal';
-import {
-  NAMESPACES,
-  NODE_POOLS,
-  SCHEDULER_CONFIGURATION,
-  SCHEDULER_CONFIGURATION_KEY,
-  type RowIndexes,
-  type StateReader,
-} from '@steppe/state';
+import { DEFAULT_NAMESPACE, encodeNamespace, encodeSchedulerConfiguration } from '@steppe/domain/internal';
+import type { RowIndexes, StateReader } from '@steppe/state';
+import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import { checkNamespace, namespacesOf, withKeptLimits } from '../jobs/namespaces.js';
 import { checkNodePool } from '../jobs/node-pools.js';

@@ -1,6 +1,6 @@
-import { integer, JOB_SUBMISSION_WIRE, wireSchema, type Job, type JobSubmission } from '@steppe/domain';
-import { decodeNomadJob } from '@steppe/domain/internal';
-import { jobKey } from '@steppe/state';
+import { integer, JOB_SUBMISSION_WIRE, type Job, type JobSubmission } from '@steppe/domain';
+import { decodeNomadJob, wireSchema } from '@steppe/domain/internal';
+import { jobKey } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { hash } from 'node:crypto';
 import { regionError } from '../errors.js';

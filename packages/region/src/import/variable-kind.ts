@@ -1,5 +1,7 @@
-import { itemsProblem, pathProblem, VARIABLE_WIRE, type Variable } from '@steppe/domain';
-import { variableKey, VARIABLES, type StateReader } from '@steppe/state';
+import { VARIABLE_WIRE, type Variable } from '@steppe/domain';
+import { itemsProblem, pathProblem } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { variableKey, VARIABLES } from '@steppe/state/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
 import { requireNamespace } from '../variables/change-variable.js';

@@ -1,5 +1,7 @@
-import { DYNAMIC_VOLUME_WIRE, isUuid, VOLUME_CLAIM_WIRE, type DynamicVolume, type VolumeClaim } from '@steppe/domain';
-import { HOST_VOLUMES, jobKey, JOBS, VOLUME_CLAIMS, type StateReader } from '@steppe/state';
+import { isUuid } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, VOLUME_CLAIM_WIRE, type DynamicVolume, type VolumeClaim } from '@steppe/domain/internal';
+import { JOBS, type StateReader } from '@steppe/state';
+import { HOST_VOLUMES, jobKey, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { readNamespace } from '../jobs/store-job.js';

@@ -81,7 +81,7 @@ export type { UploadPeer, UploadPeers } from '../uploads/upload-peers.js';
 export { UploadRegistry } from '../uploads/upload-registry.js';
 export { UploadReplica } from '../uploads/upload-replica.js';
 export { versionsWith, type Upload } from '../uploads/upload-rows.js';
-export { deleteManyUploads } from '../jobs/namespaces.js';
+export { deleteManyUploads, jobThatUses, Namespaces, namespacesOf } from '../jobs/namespaces.js';
 export { deleteUploadsOf } from '../uploads/upload-rows.js';
 export { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
 export { WaitRepair } from '../time/wait-repair.js';
@@ -96,3 +96,72 @@ export { OwnerKeeper } from '../domains/owner-keeper.js';
 export type { RoutedInstance } from '../domains/route-demands.js';
 export { EvaluationRouter } from '../scheduling/evaluation-router.js';
 export { requireNodeSecret } from '../nodes/node-secrets.js';
+export { AclBootstrap } from '../acl/acl-bootstrap.js';
+export { AclEndpoints } from '../acl/acl-endpoints.js';
+export { AclPolicies } from '../acl/acl-policies.js';
+export { AclRoles, roleByName } from '../acl/acl-roles.js';
+export { AclTokenGc } from '../acl/acl-token-gc.js';
+export { AclTokens, withRoleNames } from '../acl/acl-tokens.js';
+export { FreshTokenResolver } from '../acl/fresh-token-resolver.js';
+export { OneTimeTokens } from '../acl/one-time-tokens.js';
+export { ownPolicyNames, ownRoleIds } from '../acl/own-rights.js';
+export { StateAclSource } from '../acl/state-acl-source.js';
+export { StateBackups } from '../backups/state-backups.js';
+export { latestDeployment } from '../deployments/deployment-rows.js';
+export { DeploymentService } from '../deployments/deployment-service.js';
+export { StateBackedDeploymentStore } from '../deployments/state-backed-deployment-store.js';
+export { regionError } from '../errors.js';
+export { tableEvents } from '../events/event-source.js';
+export { StateEvents } from '../events/state-events.js';
+export type { ExaminedJob } from '../jobs/admit-job.js';
+export { AllocationStops } from '../jobs/allocation-stops.js';
+export { EvaluationDeletes, MAX_DELETED } from '../jobs/evaluation-deletes.js';
+export { ForcedGc } from '../jobs/forced-gc.js';
+export { groupSummaries, jobSummary } from '../jobs/job-summary.js';
+export { NodePools, nodePoolsOf, usersOfPool } from '../jobs/node-pools.js';
+export { JobParser } from '../jobs/parsing/job-parser.js';
+export { spawnParserThread } from '../jobs/parsing/spawn-parser-thread.js';
+export { JobPlans } from '../jobs/plan/job-plans.js';
+export type { JobPlan } from '../jobs/plan/job-plans.js';
+export { RegionMetrics } from '../jobs/region-metrics.js';
+export { SchedulerSettings } from '../jobs/scheduler-settings.js';
+export type { DispatchRequest } from '../launches/dispatch-request.js';
+export { childrenOf } from '../launches/job-children.js';
+export { JobDispatches } from '../launches/job-dispatches.js';
+export { PeriodicJobs } from '../launches/periodic-jobs.js';
+export { PeriodicLauncher } from '../launches/periodic-launcher.js';
+export { awaitLeader } from '../leadership/leader-wait.js';
+export { NodeDrainer } from '../nodes/node-drainer.js';
+export { RPC_HOLD_MS } from '../reads/read-options.js';
+export { StateReads } from '../reads/state-reads.js';
+export { RegionReplication } from '../replication/region-replication.js';
+export { TableReplica } from '../replication/replica.js';
+export type { RegionRead, RegionSource, Replica } from '../replication/replica.js';
+export {
+  allocationsOfJob,
+  deploymentsOfJob,
+  evaluationsOfJob,
+  jobOfAllocation,
+  jobOfRow,
+  jobVersion,
+  jobVersions,
+} from '../scheduling/job-rows.js';
+export { LeaderPause } from '../scheduling/leader-pause.js';
+export { LeaderSchedulingClient } from '../scheduling/leader-scheduling-client.js';
+export { scalingEvents } from '../scheduling/scaling-events.js';
+export { SchedulingEndpoints } from '../scheduling/scheduling-endpoints.js';
+export { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+export { spawnSchedulerThread } from '../scheduling/threads/spawn-scheduler-thread.js';
+export type { FuzzyMatch, FuzzySearchOptions } from '../search/fuzzy-search.js';
+export type { Found } from '../search/prefix-search.js';
+export { searchContexts } from '../search/search-contexts.js';
+export { autopilotSettings, AutopilotSettings } from '../servers/autopilot-settings.js';
+export { HealthWatch } from '../servers/health-watch.js';
+export type { RegionServer, ServerReport } from '../servers/region-server.js';
+export type { RegionHealth, ServerHealth } from '../servers/server-health.js';
+export { hideInstance } from '../services/service-writes.js';
+export { readVariable, variableMetadata } from '../variables/change-variable.js';
+export type { VariableObstacle } from '../variables/change-variable.js';
+export { VariableLocks } from '../variables/variable-locks.js';
+export { Variables } from '../variables/variables.js';
+export { decodeVolume, HostVolumes, unknownClaim, usersOf, withState } from '../volumes/host-volumes.js';

@@ -1,25 +1,21 @@
+import { canonicalJob, jobProblems, type Job, type Service } from '@steppe/domain';
 import {
-  canonicalJob,
   canonicalReadJob,
   changeProblem,
   DEFAULT_NAMESPACE,
   DEFAULT_NODE_POOL,
-  jobProblems,
-  jobWarnings,
-  problemText,
-  sameSpecification,
-  type Job,
-  type Service,
-} from '@steppe/domain';
-import {
   DEFAULT_VAULT_IDENTITY,
   deliveryProblems,
+  jobWarnings,
   lacksVaultIdentity,
+  problemText,
+  sameSpecification,
   scalingProblem,
   supportWarnings,
   withVaultIdentity,
 } from '@steppe/domain/internal';
-import { NODES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { csiVolumeWarnings } from '../csi/job-warnings.js';
 import { regionError } from '../errors.js';

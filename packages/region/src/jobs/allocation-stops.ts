@@ -1,6 +1,8 @@
-import { newEvaluation, withTransition } from '@steppe/domain';
+import { newEvaluation } from '@steppe/domain';
+import { withTransition } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { ALLOCATIONS, type Indexed, type StateStore } from '@steppe/state';
+import type { Indexed, StateStore } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { isLive } from '../nodes/live-allocations.js';
 import { readJob } from '../scheduling/job-rows.js';

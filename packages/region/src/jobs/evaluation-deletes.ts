@@ -1,16 +1,15 @@
-import { EVALUATION_WIRE, type JobKey } from '@steppe/domain';
+import type { JobKey } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { SystemClock, TimeSlicer, type Clock } from '@steppe/runtime';
 import {
   compileFilter,
   EVALUATIONS,
-  jobKey,
-  SCHEDULER_CONFIGURATION,
-  SCHEDULER_CONFIGURATION_KEY,
   type Indexed,
   type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { jobKey, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { refreshJobStatus } from '../scheduling/job-rows.js';

@@ -1,5 +1,6 @@
 import type { Random } from '@steppe/runtime';
-import { coreEvaluation, FORCE_GC, type EvalBroker } from '@steppe/scheduler';
+import type { EvalBroker } from '@steppe/scheduler';
+import { coreEvaluation, FORCE_GC } from '@steppe/scheduler/internal';
 import type { StateStore } from '@steppe/state';
 
 export interface ForcedGcDeps {

@@ -1,6 +1,5 @@
 import type { Job } from '@steppe/domain';
-import { isReplaceable } from '@steppe/scheduler';
-import { holdsSlot } from '@steppe/scheduler/internal';
+import { holdsSlot, isReplaceable } from '@steppe/scheduler/internal';
 import type { StateReader } from '@steppe/state';
 import { latestDeployment } from '../deployments/deployment-rows.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';

@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, JOB_WIRE } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, JOB_VERSIONS, MemoryEngine } from '@steppe/state';
+import { JOB_WIRE } from '@steppe/domain';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
+import { JOB_VERSIONS, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';
 

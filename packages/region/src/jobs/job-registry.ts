@@ -1,13 +1,6 @@
 import {
-  DEFAULT_NAMESPACE,
-  isLaunchedOnly,
-  isTerminalAllocation,
   newEvaluation,
-  problemText,
-  warningText,
-  withTransition,
   type Allocation,
-  type DesiredTransition,
   type Evaluation,
   type Job,
   type JobKey,
@@ -16,9 +9,21 @@ import {
   type ScalingEvent,
   type VersionTag,
 } from '@steppe/domain';
-import { limitProblems, priorityProblem, scalingProblem } from '@steppe/domain/internal';
+import {
+  DEFAULT_NAMESPACE,
+  isLaunchedOnly,
+  isTerminalAllocation,
+  limitProblems,
+  priorityProblem,
+  problemText,
+  scalingProblem,
+  warningText,
+  withTransition,
+  type DesiredTransition,
+} from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { ALLOCATIONS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from '../apps/handed-release.js';
 import { stoppedJobWarnings } from '../apps/record-write.js';

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { putEvaluations } from '../scheduling/region-writes.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { groupSummaries } from './job-summary.js';

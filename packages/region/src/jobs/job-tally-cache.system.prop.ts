@@ -1,19 +1,18 @@
 import { expect, test } from '@jest/globals';
-import { EVALUATION_WIRE, JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import { JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import {
-  ALLOCATIONS,
   BUILT_IN_TABLES,
   EngineStateStore,
   EVALUATIONS,
-  imageOf,
-  imagePieces,
   JOBS,
   MemoryEngine,
   type StateReader,
   type StateSnapshot,
   type StateTransaction,
 } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import fc from 'fast-check';
 import { groupSummaries } from './job-summary.js';

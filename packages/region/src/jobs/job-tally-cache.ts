@@ -1,15 +1,7 @@
 import type { Allocation, Evaluation, Job } from '@steppe/domain';
 import type { Phase, Startable } from '@steppe/runtime';
-import {
-  ALLOCATIONS,
-  EVALUATIONS,
-  jobKey,
-  JOBS,
-  type Commit,
-  type StateReader,
-  type StateSnapshot,
-  type StateStore,
-} from '@steppe/state';
+import { EVALUATIONS, JOBS, type Commit, type StateReader, type StateSnapshot, type StateStore } from '@steppe/state';
+import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 import { allocationsOfJob, evaluationsOfJob } from '../scheduling/job-rows.js';
 
 /** Identifies a job, and tells it from an earlier one with the same name. */

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { JOB_SUBMISSIONS } from '@steppe/state';
+import { JOB_SUBMISSIONS } from '@steppe/state/internal';
 import { jobVersions } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';

@@ -1,6 +1,7 @@
 import { afterEach, expect, test } from '@jest/globals';
 import type { Evaluation } from '@steppe/domain';
-import { ALLOCATIONS, EVALUATIONS, MemoryEngine, SCALING_EVENTS } from '@steppe/state';
+import { EVALUATIONS, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, SCALING_EVENTS } from '@steppe/state/internal';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { JobRegistry } from './job-registry.js';

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { JOB_WIRE, parseNamespaceHcl, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
-import { SCHEDULER_CONFIGURATION } from '@steppe/state';
+import { JOB_WIRE, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { parseNamespaceHcl } from '@steppe/domain/internal';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { jobSpec } from '@steppe/testing';
 import { Launches } from '../testing/launches.js';
 import { Namespaces } from './namespaces.js';

@@ -1,15 +1,7 @@
-import { DEFAULT_NAMESPACE, isClientTerminal, NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
-import { BACKUPS_NAMESPACE, limitsProblem } from '@steppe/domain/internal';
-import {
-  JOBS,
-  NAMESPACES,
-  VARIABLES,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
-import { uploadKey, UPLOADS } from '@steppe/state/internal';
+import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
+import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, isClientTerminal, limitsProblem } from '@steppe/domain/internal';
+import { JOBS, type Indexed, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import { NAMESPACES, uploadKey, UPLOADS, VARIABLES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { hasCsiVolumes } from '../csi/volume-status.js';
 import { regionError } from '../errors.js';

@@ -1,5 +1,6 @@
 import type { Clock, Random } from '@steppe/runtime';
-import { NODES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { purgeCollectedNode, removeNode } from '../nodes/admission/former-nodes.js';
 import type { NodeChange } from '../nodes/node-availability.js';

@@ -1,12 +1,7 @@
-import {
-  ALL_NODE_POOL,
-  BUILT_IN_NODE_POOLS,
-  DEFAULT_NODE_POOL,
-  NODE_POOL_WIRE,
-  SCHEDULER_ALGORITHMS,
-  type NodePool,
-} from '@steppe/domain';
-import { JOBS, NODE_POOLS, NODES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import { NODE_POOL_WIRE, type NodePool } from '@steppe/domain';
+import { ALL_NODE_POOL, BUILT_IN_NODE_POOLS, DEFAULT_NODE_POOL, SCHEDULER_ALGORITHMS } from '@steppe/domain/internal';
+import { JOBS, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import { NODE_POOLS, NODES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfRow } from '../scheduling/job-rows.js';

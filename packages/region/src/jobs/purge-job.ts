@@ -1,17 +1,13 @@
 import type { Evaluation, JobKey } from '@steppe/domain';
 import {
-  DEPLOYMENTS,
   EVALUATIONS,
-  JOB_SUBMISSIONS,
   JOB_VERSIONS,
-  jobKey,
   JOBS,
-  jobVersionKey,
-  SCALING_EVENTS,
   type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { DEPLOYMENTS, JOB_SUBMISSIONS, jobKey, jobVersionKey, SCALING_EVENTS } from '@steppe/state/internal';
 import { deleteAllocations } from '../scheduling/allocation-deletes.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { waitingEvaluations } from '../scheduling/job-activity.js';

@@ -1,5 +1,6 @@
 import type { Job, JobKey, JobSubmission } from '@steppe/domain';
-import { JOB_SUBMISSIONS, jobKey, JOBS, jobVersionKey, type StateReader, type StateTransaction } from '@steppe/state';
+import { JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { JOB_SUBMISSIONS, jobKey, jobVersionKey } from '@steppe/state/internal';
 import { recordWrite, type WriteCause } from '../apps/record-write.js';
 import { adoptUploads } from '../uploads/upload-rows.js';
 import { isUnchanged } from './admit-job.js';

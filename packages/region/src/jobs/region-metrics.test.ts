@@ -1,7 +1,9 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { ALLOC_METRIC_WIRE, EVALUATION_WIRE, JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import { JOB_WIRE, STORED_ALLOCATION_WIRE, type Job } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { MetricsRegistry } from '@steppe/runtime';
-import { ALLOCATIONS, EVALUATIONS, JOB_VERSIONS, JOBS, StateSnapshot } from '@steppe/state';
+import { EVALUATIONS, JOB_VERSIONS, JOBS, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { jobSummary } from './job-summary.js';
 import { JobTallyCache } from './job-tally-cache.js';

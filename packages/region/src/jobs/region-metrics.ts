@@ -1,4 +1,5 @@
-import type { AllocMetric, Evaluation, Job, Task } from '@steppe/domain';
+import type { Evaluation, Job, Task } from '@steppe/domain';
+import type { AllocMetric } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock, type MetricLabels, type Metrics, type MetricSource } from '@steppe/runtime';
 import { EVALUATIONS, JOBS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
 import { REGION_METRICS } from '../metrics.js';

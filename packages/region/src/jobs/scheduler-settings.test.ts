@@ -1,5 +1,5 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
 import { RecordingLogger, SimClock } from '@steppe/testing';

@@ -1,6 +1,8 @@
-import { DEFAULT_SCHEDULER_CONFIGURATION, SCHEDULER_ALGORITHMS, type SchedulerConfiguration } from '@steppe/domain';
+import type { SchedulerConfiguration } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, SCHEDULER_ALGORITHMS } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
-import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY, type Indexed, type StateStore } from '@steppe/state';
+import type { Indexed, StateStore } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';

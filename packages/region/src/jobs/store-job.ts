@@ -1,20 +1,8 @@
-import {
-  DEFAULT_NAMESPACE,
-  DEFAULT_NODE_POOL,
-  NAMESPACE_WIRE,
-  problemText,
-  type Job,
-  type Namespace,
-} from '@steppe/domain';
-import { jobContextProblems } from '@steppe/domain/internal';
+import { NAMESPACE_WIRE, type Job, type Namespace } from '@steppe/domain';
+import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, jobContextProblems, problemText } from '@steppe/domain/internal';
 import type { AdmissionRequest } from '@steppe/extension';
-import {
-  NAMESPACES,
-  SCHEDULER_CONFIGURATION,
-  SCHEDULER_CONFIGURATION_KEY,
-  type StateReader,
-  type StateTransaction,
-} from '@steppe/state';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { requireDomains } from '../domains/domain-claims.js';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';

@@ -1,4 +1,4 @@
-import { isSameDigest, secretDigest } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';

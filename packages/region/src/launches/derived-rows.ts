@@ -1,5 +1,7 @@
-import { isLaunchedOnly, type Job, type JobKey } from '@steppe/domain';
-import { JOB_CHILDREN, jobKey, PERIODIC_LAUNCHES, type StateTransaction } from '@steppe/state';
+import type { Job, JobKey } from '@steppe/domain';
+import { isLaunchedOnly } from '@steppe/domain/internal';
+import type { StateTransaction } from '@steppe/state';
+import { JOB_CHILDREN, jobKey, PERIODIC_LAUNCHES } from '@steppe/state/internal';
 import { countChild, countEarlierChildren } from './job-children.js';
 import { beginSchedule } from './launch-times.js';
 import { deletePolicies, putPolicies } from './scaling-policies.js';

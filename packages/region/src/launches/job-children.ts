@@ -1,15 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
-import {
-  JOB_CHILDREN,
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  type JobChildrenRow,
-  type JobRow,
-  type StateReader,
-  type StateTransaction,
-} from '@steppe/state';
+import { JOB_VERSIONS, JOBS, type JobRow, type StateReader, type StateTransaction } from '@steppe/state';
+import { JOB_CHILDREN, jobKey, jobVersionKey, type JobChildrenRow } from '@steppe/state/internal';
 
 /** In the id of a child, one of these follows the id of its parent. */
 const KINDS = ['periodic', 'dispatch'] as const;

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { JOB_CHILDREN } from '@steppe/state';
+import { JOB_CHILDREN } from '@steppe/state/internal';
 import { Launches } from '../testing/launches.js';
 import type { DispatchRequest } from './dispatch-request.js';
 

@@ -1,15 +1,14 @@
 import type { Job, JobKey } from '@steppe/domain';
 import type { Clock, Random } from '@steppe/runtime';
 import {
-  dispatchKey,
   JOB_VERSIONS,
-  jobKey,
   JOBS,
   type JobRow,
   type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { dispatchKey, jobKey } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireReleased } from '../import/job-holds.js';
 import { withReview, type WithAdmissions } from '../jobs/admission/job-admissions.js';

@@ -1,12 +1,7 @@
-import {
-  isLaunchedOnly,
-  newEvaluation,
-  type Evaluation,
-  type Job,
-  type JobKey,
-  type NewEvaluation,
-} from '@steppe/domain';
-import { jobKey, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { newEvaluation, type Evaluation, type Job, type JobKey, type NewEvaluation } from '@steppe/domain';
+import { isLaunchedOnly } from '@steppe/domain/internal';
+import { JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { storeJob, type JobAuthor } from '../jobs/store-job.js';
 import { putEvaluations } from '../scheduling/region-writes.js';
 

@@ -1,14 +1,7 @@
-import { encodeLaunch, nextLaunch, type Job } from '@steppe/domain';
-import {
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  PERIODIC_LAUNCHES,
-  type PeriodicLaunchRow,
-  type StateReader,
-  type StateTransaction,
-} from '@steppe/state';
+import type { Job } from '@steppe/domain';
+import { encodeLaunch, nextLaunch } from '@steppe/domain/internal';
+import { JOB_VERSIONS, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
+import { jobKey, jobVersionKey, PERIODIC_LAUNCHES, type PeriodicLaunchRow } from '@steppe/state/internal';
 import { beginPeriod, firstOpenLaunch, positionAt, type Position } from './schedule-position.js';
 
 /** Whether a job is launched on a schedule. A parameterized job never is, but its dispatched children can be. */

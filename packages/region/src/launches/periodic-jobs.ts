@@ -1,14 +1,8 @@
-import { newEvaluation, nextLaunch, type Job, type JobKey, type NewEvaluation } from '@steppe/domain';
+import { newEvaluation, type Job, type JobKey, type NewEvaluation } from '@steppe/domain';
+import { nextLaunch } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import {
-  EVALUATIONS,
-  jobKey,
-  PERIODIC_LAUNCHES,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
+import { EVALUATIONS, type Indexed, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import { jobKey, PERIODIC_LAUNCHES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireReleased } from '../import/job-holds.js';

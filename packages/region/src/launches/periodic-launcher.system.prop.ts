@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { PERIODIC_LAUNCHES } from '@steppe/state';
+import { PERIODIC_LAUNCHES } from '@steppe/state/internal';
 import fc from 'fast-check';
 import { LaunchingServer, Launches } from '../testing/launches.js';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE, type Job } from '@steppe/domain';
 import { runSync } from '@steppe/runtime/internal';
-import { JOB_CHILDREN, NAMESPACES, PERIODIC_LAUNCHES } from '@steppe/state';
+import { JOB_CHILDREN, NAMESPACES, PERIODIC_LAUNCHES } from '@steppe/state/internal';
 import { readHealth } from '../jobs/health/read-health.js';
 import { Launches } from '../testing/launches.js';
 import { childLabels } from './child-labels.js';

@@ -1,15 +1,8 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { TimeSlicer, type Clock, type Logger, type Phase, type Startable, type Timer } from '@steppe/runtime';
 import { Duty, onClockJump } from '@steppe/runtime/internal';
-import {
-  jobKey,
-  JOBS,
-  PERIODIC_LAUNCHES,
-  SCALING_POLICIES,
-  type Leadership,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
+import { JOBS, type Leadership, type StateReader, type StateStore } from '@steppe/state';
+import { jobKey, PERIODIC_LAUNCHES, SCALING_POLICIES } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { normalizeStoredJob } from '../jobs/admit-job.js';
 import { writeInBatches } from '../scheduling/write-in-batches.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { SCALING_POLICIES } from '@steppe/state';
+import { SCALING_POLICIES } from '@steppe/state/internal';
 import { Launches } from '../testing/launches.js';
 
 let region: Launches;

@@ -1,5 +1,7 @@
-import { SCALING_WIRE, type Job, type JobKey, type ScalingPolicy } from '@steppe/domain';
-import { jobKey, SCALING_POLICIES, type StateTransaction } from '@steppe/state';
+import type { Job, JobKey } from '@steppe/domain';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain/internal';
+import type { StateTransaction } from '@steppe/state';
+import { jobKey, SCALING_POLICIES } from '@steppe/state/internal';
 
 /** Replaces the scaling policies of a job with those of its new version. */
 export function putPolicies(tx: StateTransaction, job: Job): void {

@@ -1,5 +1,5 @@
 import { isAhead } from '@steppe/runtime/internal';
-import type { PeriodicLaunchRow } from '@steppe/state';
+import type { PeriodicLaunchRow } from '@steppe/state/internal';
 
 /** How far a schedule has been followed, and in which other periods. */
 export type Position = Pick<PeriodicLaunchRow, 'launchMs' | 'sinceMs' | 'served'>;

@@ -1,4 +1,5 @@
-import type { Allocation, MigrateStrategy, TaskGroup } from '@steppe/domain';
+import type { Allocation, TaskGroup } from '@steppe/domain';
+import type { MigrateStrategy } from '@steppe/domain/internal';
 
 /** Time for a node's health report to arrive before the server decides without it, milliseconds. */
 const REPORT_GRACE_MS = 5_000;

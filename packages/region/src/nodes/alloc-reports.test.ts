@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { TASK_STATE_WIRE, type Allocation, type AllocReport, type ReportedService } from '@steppe/domain';
-import { HOST_VOLUMES, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { HOST_VOLUMES, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { SteppeError } from '@steppe/values';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume } from '../volumes/host-volumes.js';

@@ -1,7 +1,4 @@
 import {
-  isClientTerminal,
-  isServerTerminal,
-  isTerminalAllocation,
   newEvaluation,
   type Allocation,
   type AllocReport,
@@ -11,20 +8,12 @@ import {
   type Job,
   type NodeCredentials,
 } from '@steppe/domain';
-import { hasDisconnectStop } from '@steppe/domain/internal';
+import { hasDisconnectStop, isClientTerminal, isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import type { Clock, Logger, Random, Timer } from '@steppe/runtime';
 import { isAhead, rateLimitedLogger } from '@steppe/runtime/internal';
-import { isReplaceable, withHealth } from '@steppe/scheduler';
-import { DESCRIPTIONS, holdsSlot } from '@steppe/scheduler/internal';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  jobKey,
-  NODES,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
+import { DESCRIPTIONS, holdsSlot, isReplaceable, withHealth } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey, NODES } from '@steppe/state/internal';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { isInEpoch, requireEpoch } from '../backups/region-identity.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';

@@ -1,4 +1,5 @@
 import {
+  isTerminalAllocation,
   wasSetUp,
   type DiskDemand,
   type DiskExport,
@@ -6,11 +7,12 @@ import {
   type Predecessor,
   type PredecessorsQuery,
 } from '@steppe/domain/internal';
-import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
+import type { Allocation, NodeCredentials } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
-import { awaitIndex } from '@steppe/scheduler';
-import { ALLOCATIONS, NODES, type StateReader, type StateStore } from '@steppe/state';
+import { awaitIndex } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { SteppeError } from '@steppe/values';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { diskDemandOf } from './disk-needs.js';

@@ -1,7 +1,8 @@
 import type { Allocation } from '@steppe/domain';
 import type { DiskDemand } from '@steppe/domain/internal';
 import { diskDemand } from '@steppe/scheduler/internal';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 

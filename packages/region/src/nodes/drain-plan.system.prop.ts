@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, withTransition, type Allocation, type Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import type { Allocation, Node } from '@steppe/domain';
+import { ALLOCATION_WIRE, withTransition } from '@steppe/domain/internal';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import fc from 'fast-check';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { confirmMigrations, planDrains } from './drain-plan.js';

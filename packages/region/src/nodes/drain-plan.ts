@@ -1,19 +1,15 @@
+import type { Allocation, Job, Node, Task, TaskGroup } from '@steppe/domain';
 import {
+  drainDeadlineMs,
   isClientTerminal,
   isDrainForced,
   isTerminalAllocation,
-  type Allocation,
   type DrainStrategy,
-  type Job,
-  type Node,
-  type Task,
-  type TaskGroup,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import { startsReplacementFirst } from '@steppe/domain/apps/internal';
-import { drainDeadlineMs } from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
-import { ALLOCATIONS, jobKey, NODES, type StateReader } from '@steppe/state';
-import type { CsiAttachmentRow } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { hasSafeguard } from '../settings/safeguards.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';

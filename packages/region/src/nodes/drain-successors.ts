@@ -1,7 +1,8 @@
 // Allocations that a drain lets run on until their successors are healthy.
-import { isServerTerminal, isTerminalAllocation, type Allocation, type JobKey } from '@steppe/domain';
-import { follows, successorsOf } from '@steppe/domain/internal';
-import { ALLOCATIONS, NODES, type StateReader } from '@steppe/state';
+import type { Allocation, JobKey } from '@steppe/domain';
+import { follows, isServerTerminal, isTerminalAllocation, successorsOf } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 

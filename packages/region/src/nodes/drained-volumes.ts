@@ -1,6 +1,7 @@
-import { isClientTerminal, type Allocation } from '@steppe/domain';
-import { ALLOCATIONS, NODES, type StateReader } from '@steppe/state';
-import { CSI_ATTACHMENTS, type CsiAttachmentRow } from '@steppe/state/internal';
+import type { Allocation } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, CSI_ATTACHMENTS, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 
 /** The attachments that a drain removes from a node. @param stays - whether an allocation keeps its volumes */
 export function leavingAttachments(

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATIONS } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { AllocationStops } from '../jobs/allocation-stops.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 

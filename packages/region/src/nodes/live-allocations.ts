@@ -1,6 +1,7 @@
-import { isTerminalAllocation, type Allocation } from '@steppe/domain';
-import { isStopDeferrable } from '@steppe/domain/internal';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { isStopDeferrable, isTerminalAllocation } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 
 /**
  * Whether the tasks of an allocation may be in service. That includes a stopped allocation whose node keeps it running

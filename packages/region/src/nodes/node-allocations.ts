@@ -1,20 +1,18 @@
-import {
-  identitiesOf,
-  isClientTerminal,
-  type Allocation,
-  type AllocationIndexes,
-  type AllocationsQuery,
-  type AssignedAllocation,
-  type IdentityQuery,
-  type NodeCredentials,
-  type SignedIdentity,
-  type Task,
+import type {
+  Allocation,
+  AllocationIndexes,
+  AllocationsQuery,
+  AssignedAllocation,
+  IdentityQuery,
+  NodeCredentials,
+  SignedIdentity,
+  Task,
 } from '@steppe/domain';
-import { volumeStampOf } from '@steppe/domain/internal';
+import { identitiesOf, isClientTerminal, volumeStampOf } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { awaitIndex } from '@steppe/scheduler';
-import { ALLOCATIONS, HOST_VOLUMES, type StateReader, type StateStore, type WatchTarget } from '@steppe/state';
-import { REGION_IDENTITY } from '@steppe/state/internal';
+import { awaitIndex } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, REGION_IDENTITY } from '@steppe/state/internal';
 import { regionIdentity, stampFor } from '../backups/region-identity.js';
 import { regionError } from '../errors.js';
 import { knownSize, requireOneMessage } from '../jobs/job-delivery.js';

@@ -1,7 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
 import { encodeNode, type Node } from '@steppe/domain';
 import { noMetrics } from '@steppe/runtime';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODES, type Leadership } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { NodeAvailability } from './node-availability.js';
 import { NodeDrainer } from './node-drainer.js';

@@ -1,7 +1,9 @@
-import type { DrainRecord, Evaluation, Node, SchedulingEligibility } from '@steppe/domain';
+import type { Evaluation, Node, SchedulingEligibility } from '@steppe/domain';
+import type { DrainRecord } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { isReady } from '@steppe/scheduler';
-import { NODES, type Indexed, type StateReader, type StateStore } from '@steppe/state';
+import { isReady } from '@steppe/scheduler/internal';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 import { returnsEligible, withoutReturn } from './departed-nodes.js';

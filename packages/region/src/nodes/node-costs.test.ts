@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
-import { isNodeOf } from '@steppe/scheduler';
+import { isNodeOf } from '@steppe/scheduler/internal';
 import { JOBS } from '@steppe/state';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';

@@ -1,20 +1,17 @@
-import { isTerminalAllocation, withTransition, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
+import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
+import { isTerminalAllocation, withTransition } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import {
-  ALLOCATIONS,
   EVALUATIONS,
-  jobKey,
   JOBS,
-  NODES,
-  SCHEDULER_CONFIGURATION,
   type Commit,
   type Leadership,
   type StateReader,
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
-import { CSI_ATTACHMENTS } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, jobKey, NODES, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';

@@ -8,8 +8,9 @@ import {
   type Node,
 } from '@steppe/domain';
 import type { Random } from '@steppe/runtime';
-import { isNodeOf } from '@steppe/scheduler';
-import { ALLOCATIONS, JOB_VERSIONS, jobKey, JOBS, NODES, type StateReader } from '@steppe/state';
+import { isNodeOf } from '@steppe/scheduler/internal';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES } from '@steppe/state/internal';
 import { readJob } from '../scheduling/job-rows.js';
 
 /** Common properties of the evaluations that a node causes. */

@@ -1,5 +1,6 @@
 import type { Node } from '@steppe/domain';
-import { NODES, type StateTransaction } from '@steppe/state';
+import type { StateTransaction } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 
 /** Maximum number of events kept per node. */
 const MAX_EVENTS = 10;

@@ -1,7 +1,8 @@
 import type { Node, NodeRegistration } from '@steppe/domain';
 import { COPY_NOTICE, COPY_REFUSAL, type MachineClaim } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { shorten, SteppeError } from '@steppe/values';
 
 /** The machine that this leader has last accepted as a node. Times are monotonic milliseconds. */

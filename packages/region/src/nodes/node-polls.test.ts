@@ -1,20 +1,9 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
-import {
-  ALLOCATION_WIRE,
-  DYNAMIC_VOLUME_WIRE,
-  secretDigest,
-  type Allocation,
-  type AllocationsQuery,
-} from '@steppe/domain';
+import type { Allocation, AllocationsQuery } from '@steppe/domain';
+import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE, secretDigest } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import {
-  ALLOCATIONS,
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  HOST_VOLUMES,
-  MemoryEngine,
-  NODE_SECRETS,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODE_SECRETS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { setImmediate as nextIteration } from 'node:timers/promises';

@@ -1,7 +1,8 @@
 import { describe, expect, test } from '@jest/globals';
 import { NODE_POOL_WIRE, type NodeRegistration } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, NODE_POOLS, NODES, type Leadership } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
+import { NODE_POOLS, NODES } from '@steppe/state/internal';
 import { noMetrics } from '@steppe/runtime';
 import { RecordingLogger, SeededRandom, StallingClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';

@@ -1,5 +1,4 @@
 import {
-  isTerminalAllocation,
   NODE_POOL_WIRE,
   type Evaluation,
   type HeartbeatReply,
@@ -10,6 +9,7 @@ import {
 } from '@steppe/domain';
 import {
   hasDiskPressure,
+  isTerminalAllocation,
   isUnheard,
   MAX_TERMS,
   RESTART_NOTICE,
@@ -27,18 +27,8 @@ import {
   type Timer,
 } from '@steppe/runtime';
 import { ListeningTimers } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  EVALUATIONS,
-  jobKey,
-  NODE_POOLS,
-  NODE_SECRETS,
-  NODES,
-  type Leadership,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
+import { EVALUATIONS, type Leadership, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { errorMessage, isSteppeError, SteppeError, type Secret } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import type { RegionLineage } from '../backups/region-lineage.js';

@@ -1,6 +1,7 @@
-import { isSameDigest, secretDigest, type Node, type NodeCredentials } from '@steppe/domain';
-import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
-import { FORMER_NODES } from '@steppe/state/internal';
+import type { Node, NodeCredentials } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { FORMER_NODES, NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { SteppeError, type Secret } from '@steppe/values';
 import { regionError } from '../errors.js';
 

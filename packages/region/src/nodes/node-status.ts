@@ -1,6 +1,8 @@
-import { isTerminalAllocation, type Node, type NodeStatus } from '@steppe/domain';
-import { hasOpenWindow } from '@steppe/scheduler';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
+import type { Node, NodeStatus } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
+import { hasOpenWindow } from '@steppe/scheduler/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';
 

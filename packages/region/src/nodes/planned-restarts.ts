@@ -1,7 +1,8 @@
 import type { Node } from '@steppe/domain';
 import { RESTART_NOTICE, type RestartLoss } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { ALLOCATIONS, jobKey, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 
 /** Longer than systemd and `steppe upgrade` together wait for an agent to stop, start and register. */
 export const RESTART_WAIT_MS = 300_000;

@@ -1,5 +1,6 @@
 import type { Node, NodeRegistration } from '@steppe/domain';
-import { HOST_VOLUMES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { formerEligibility } from './admission/former-nodes.js';
 
 /** Initial values of the fields that only servers set. */

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { deploy } from '../testing/deploy.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 

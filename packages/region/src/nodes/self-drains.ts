@@ -1,5 +1,5 @@
-import type { DrainStatus, DrainStrategy, Node, NodeCredentials } from '@steppe/domain';
-import { drainDeadlineMs } from '@steppe/domain/internal';
+import type { Node, NodeCredentials } from '@steppe/domain';
+import { drainDeadlineMs, type DrainStatus, type DrainStrategy } from '@steppe/domain/internal';
 import { departureMeta, returnsEligible } from './departed-nodes.js';
 import { changeAvailability, draining, ended, type NodeAvailabilityDeps, type DrainSpec } from './node-availability.js';
 import { putNode } from './node-events.js';

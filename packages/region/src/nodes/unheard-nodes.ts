@@ -1,7 +1,8 @@
 import { isUnheard, UNHEARD_DESCRIPTION } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { peerTimers } from '@steppe/runtime/internal';
-import { NODES, type StateReader, type StateStore } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { putNode } from './node-events.js';
 

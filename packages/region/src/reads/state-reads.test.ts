@@ -4,14 +4,13 @@ import {
   BUILT_IN_TABLES,
   defineTable,
   EngineStateStore,
-  imageOf,
-  imagePieces,
   MemoryEngine,
   type Leadership,
   type RowIndexes,
   type StateSnapshot,
   type WatchTarget,
 } from '@steppe/state';
+import { imageOf, imagePieces } from '@steppe/state/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { StateReads } from './state-reads.js';

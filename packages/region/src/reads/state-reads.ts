@@ -1,12 +1,7 @@
 import type { Clock, Random } from '@steppe/runtime';
 import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
   EVALUATIONS,
-  JOB_CHILDREN,
   JOBS,
-  NODES,
-  writtenIndex,
   type Indexed,
   type Leadership,
   type StateSnapshot,
@@ -14,7 +9,7 @@ import {
   type Table,
   type WatchTarget,
 } from '@steppe/state';
-import { REGION_IDENTITY } from '@steppe/state/internal';
+import { ALLOCATIONS, DEPLOYMENTS, JOB_CHILDREN, NODES, REGION_IDENTITY, writtenIndex } from '@steppe/state/internal';
 import { requireEpoch } from '../backups/region-identity.js';
 import { RPC_HOLD_MS, type BlockingReadOptions, type ReadOptions, type StateRead } from './read-options.js';
 import { awaitLeader } from '../leadership/leader-wait.js';

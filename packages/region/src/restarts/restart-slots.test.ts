@@ -1,8 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { SERVICE_REGISTRATION_WIRE, type Allocation, type NodeCredentials } from '@steppe/domain';
-import { SLOT_LEASE_MS, type SlotReply } from '@steppe/domain/internal';
-import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import type { Allocation, NodeCredentials } from '@steppe/domain';
+import { SERVICE_REGISTRATION_WIRE, SLOT_LEASE_MS, type SlotReply } from '@steppe/domain/internal';
+import { ALLOCATIONS, RESTART_SLOTS, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { SeededRandom } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { enableSafeguards } from '../testing/enable-safeguards.js';

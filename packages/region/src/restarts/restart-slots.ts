@@ -1,18 +1,17 @@
-import { isTerminalAllocation, type Allocation, type NodeCredentials } from '@steppe/domain';
+import type { Allocation, NodeCredentials } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  restartLimit,
+  serviceHealth,
+  SLOT_LEASE_MS,
+  slotHoldMs,
+  type SlotReply,
+} from '@steppe/domain/internal';
 import { restartsUnhealthy } from '@steppe/domain/apps/internal';
-import { restartLimit, serviceHealth, SLOT_LEASE_MS, slotHoldMs, type SlotReply } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import { ListeningTime, onBeat } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  jobKey,
-  NODES,
-  SERVICE_INSTANCES,
-  type Leadership,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
-import { RESTART_SLOTS, type RestartSlot } from '@steppe/state/internal';
+import type { Leadership, StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES, RESTART_SLOTS, SERVICE_INSTANCES, type RestartSlot } from '@steppe/state/internal';
 import { errorMessage, SteppeError } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { availableFromMs } from '../nodes/alloc-availability.js';

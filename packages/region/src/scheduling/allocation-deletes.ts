@@ -1,5 +1,6 @@
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATIONS, type StateTransaction } from '@steppe/state';
+import type { StateTransaction } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { putTombstone } from '../nodes/alloc-tombstones.js';
 import { deleteServices } from '../services/service-writes.js';
 import { poststopUploads } from '../uploads/upload-rows.js';

@@ -1,6 +1,7 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { isJobOver } from '@steppe/scheduler/internal';
-import { SCALING_EVENTS, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { SCALING_EVENTS } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { purgeJobParts } from '../jobs/purge-job.js';
 import { storeStoppedJob } from '../jobs/store-job.js';

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { CSI_VOLUMES, type CsiVolumeRow } from '@steppe/state/internal';
 import { csiVolumeOf, runningPlugin, usingVolume, withCsiPlugin } from '../testing/csi-rows.js';
 import { InProcessThread } from '../testing/in-process-thread.js';

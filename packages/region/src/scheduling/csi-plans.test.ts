@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE, type Allocation, type Plan } from '@steppe/domain';
 import { TimeSlicer } from '@steppe/runtime';
-import { evaluatePlan } from '@steppe/scheduler';
+import { evaluatePlan } from '@steppe/scheduler/internal';
 import { CSI_VOLUMES } from '@steppe/state/internal';
 import { csiVolumeOf, usingVolume, withCsiPlugin } from '../testing/csi-rows.js';
 import { RegionFixture } from '../testing/region-fixture.js';

@@ -1,8 +1,10 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import { DEFAULT_SCHEDULER_CONFIGURATION, type Plan } from '@steppe/domain';
+import type { Plan } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
 import { noMetrics, sleep } from '@steppe/runtime';
 import { WorkerPoolImpl } from '@steppe/scheduler';
-import { ALLOCATIONS, MemoryEngine, SCHEDULER_CONFIGURATION, type Mutation } from '@steppe/state';
+import { MemoryEngine, type Mutation } from '@steppe/state';
+import { ALLOCATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { InProcessThread } from '../testing/in-process-thread.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { EvaluationRouter, type EvaluationRouterDeps } from './evaluation-router.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Allocation, Plan } from '@steppe/domain';
-import { evaluatePlan } from '@steppe/scheduler';
-import { HOST_VOLUMES } from '@steppe/state';
+import { evaluatePlan } from '@steppe/scheduler/internal';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { InProcessThread } from '../testing/in-process-thread.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume } from '../volumes/host-volumes.js';

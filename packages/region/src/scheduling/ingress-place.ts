@@ -1,6 +1,7 @@
 import type { TaskGroup } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { HOST_VOLUMES, JOB_VERSIONS, jobKey, JOBS, jobVersionKey, type StateReader } from '@steppe/state';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import { HOST_VOLUMES, jobKey, jobVersionKey } from '@steppe/state/internal';
 
 /** Where the ingress belongs. It is derived from its job and its volume, which outlast its allocations. */
 export interface IngressPlace {

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { jobStatus } from '@steppe/domain';
+import { jobStatus } from '@steppe/domain/internal';
 import { CoreScheduler, type CoreState } from '@steppe/scheduler';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';

@@ -1,12 +1,7 @@
-import {
-  isTerminalAllocation,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type JobKey,
-} from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, jobKey, type JobRow, type StateReader } from '@steppe/state';
+import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
+import { EVALUATIONS, type JobRow, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey } from '@steppe/state/internal';
 
 /** Number of a job's evaluations that {@link jobEvalIndex} reads. */
 const MAX_COMPARED = 32;

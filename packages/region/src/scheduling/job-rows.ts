@@ -1,27 +1,16 @@
-import {
-  isClientTerminal,
-  jobStatus,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type JobKey,
-} from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
+import { isClientTerminal, jobStatus } from '@steppe/domain/internal';
 import { isDisplaced } from '@steppe/scheduler/internal';
+import { EVALUATIONS, JOB_VERSIONS, JOBS, type JobRow, type StateReader, type StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
-  EVALUATIONS,
+  IMPORT_RECORDS,
+  importKey,
   JOB_SUBMISSIONS,
-  JOB_VERSIONS,
   jobKey,
-  JOBS,
   jobVersionKey,
-  type JobRow,
-  type StateReader,
-  type StateTransaction,
-} from '@steppe/state';
-import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import { IMPORT_DESCRIPTIONS, importedStatus, isHold } from '../import/job-holds.js';
 import { countChild } from '../launches/job-children.js';
 import { deleteDerivedRows, putDerivedRows } from '../launches/derived-rows.js';

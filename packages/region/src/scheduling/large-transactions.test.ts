@@ -2,8 +2,8 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import { TimeSlicer } from '@steppe/runtime';
-import { HOST_VOLUMES, JOB_VERSIONS, MemoryEngine, NAMESPACES, NODES, VOLUME_CLAIMS } from '@steppe/state';
-import { UPLOADS } from '@steppe/state/internal';
+import { JOB_VERSIONS, MemoryEngine } from '@steppe/state';
+import { HOST_VOLUMES, NAMESPACES, NODES, UPLOADS, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { Namespaces } from '../jobs/namespaces.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { NodeVolumes } from '../volumes/node-volumes.js';

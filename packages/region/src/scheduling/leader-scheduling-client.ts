@@ -2,18 +2,18 @@ import type { Evaluation, JobKey, Plan, PlanResult } from '@steppe/domain';
 import type { RpcCallOptions, RpcClient, RpcMethod } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
-import {
-  SCHEDULER_VERSION,
-  type AwaitIndexOptions,
-  type CoreState,
-  type CoreStore,
-  type Delivery,
-  type DequeueOptions,
-  type EvalSource,
-  type PlannerBackend,
-  type SchedulingState,
-  type WorkerRequestHandler,
+import type {
+  AwaitIndexOptions,
+  CoreState,
+  CoreStore,
+  Delivery,
+  DequeueOptions,
+  EvalSource,
+  PlannerBackend,
+  SchedulingState,
+  WorkerRequestHandler,
 } from '@steppe/scheduler';
+import { SCHEDULER_VERSION } from '@steppe/scheduler/internal';
 import type { Leader, Leadership } from '@steppe/state';
 import { RPC_HOLD_MS } from '../reads/read-options.js';
 import { awaitLeader } from '../leadership/leader-wait.js';

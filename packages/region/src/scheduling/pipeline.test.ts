@@ -1,6 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { ALLOCATIONS, JOBS, NODES, SCHEDULER_CONFIGURATION } from '@steppe/state';
-import { DEFAULT_SCHEDULER_CONFIGURATION, type Allocation, type AllocReport, type Node } from '@steppe/domain';
+import { JOBS } from '@steppe/state';
+import { ALLOCATIONS, NODES, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
+import type { Allocation, AllocReport, Node } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
 import { groupSummaries } from '../jobs/job-summary.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { deleteJob } from './job-rows.js';

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { DEFAULT_SCHEDULER_CONFIGURATION, type Allocation } from '@steppe/domain';
-import { SCHEDULER_CONFIGURATION } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 
 let region: RegionFixture;

@@ -1,5 +1,6 @@
 import type { Job } from '@steppe/domain';
-import { ALLOCATIONS, NODES, type StateSnapshot } from '@steppe/state';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 
 /** A search that fails reads all nodes and their allocations. */
 const MAX_NODES = 200;

@@ -1,9 +1,8 @@
-import { isClientTerminal, isTerminalAllocation, type Allocation, type Evaluation, type JobKey } from '@steppe/domain';
+import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import { obsoletedBy } from '@steppe/scheduler/internal';
 import {
-  ALLOCATIONS,
   EVALUATIONS,
-  jobKey,
   prepareRow,
   type Indexed,
   type PreparedRow,
@@ -11,6 +10,7 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
+import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { recordStep } from '../apps/app-rows.js';
 import { deleteServices } from '../services/service-writes.js';

@@ -1,7 +1,9 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
+import type { Allocation, Evaluation } from '@steppe/domain';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
 import { CoreScheduler } from '@steppe/scheduler';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, type StateReader } from '@steppe/state';
+import { EVALUATIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { putDesiredAllocations, putEvaluations, putReportedAllocations } from './region-writes.js';

@@ -1,5 +1,6 @@
 import type { JobKey, ScalingEvent } from '@steppe/domain';
-import { jobKey, SCALING_EVENTS, scalingEventsKey, type StateReader, type StateTransaction } from '@steppe/state';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { jobKey, SCALING_EVENTS, scalingEventsKey } from '@steppe/state/internal';
 
 /** Maximum number of events per group, as in Nomad. */
 const KEPT_EVENTS = 20;

@@ -1,23 +1,26 @@
-import { isClientTerminal, isTerminalAllocation, type Allocation } from '@steppe/domain';
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import type { Allocation } from '@steppe/domain';
+import { INGRESS_JOB, isClientTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
-import { isReady, type SchedulingLeader } from '@steppe/scheduler';
+import type { SchedulingLeader } from '@steppe/scheduler';
+import { isReady } from '@steppe/scheduler/internal';
 import {
-  ALLOCATIONS,
   EVALUATIONS,
-  HOST_VOLUMES,
-  jobKey,
   JOBS,
-  NODES,
-  SCHEDULER_CONFIGURATION,
-  VOLUME_CLAIMS,
   type Commit,
   type Leadership,
   type Mutation,
   type StateSnapshot,
   type StateStore,
 } from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import {
+  ALLOCATIONS,
+  CSI_VOLUMES,
+  HOST_VOLUMES,
+  jobKey,
+  NODES,
+  SCHEDULER_CONFIGURATION,
+  VOLUME_CLAIMS,
+} from '@steppe/state/internal';
 import { groupOn, readIngressPlace } from './ingress-place.js';
 import { jobOfAllocation } from './job-rows.js';
 

@@ -1,31 +1,29 @@
-import {
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type JobKey,
-  type Node,
-  type SchedulerConfiguration,
-  type TaskGroup,
+import type {
+  Allocation,
+  Deployment,
+  Evaluation,
+  Job,
+  JobKey,
+  Node,
+  SchedulerConfiguration,
+  TaskGroup,
 } from '@steppe/domain';
-import { isIngress } from '@steppe/domain/internal';
+import { DEFAULT_SCHEDULER_CONFIGURATION, isIngress } from '@steppe/domain/internal';
 import type { CoreState, CsiState, SchedulingState, VolumeState } from '@steppe/scheduler';
 import type { CoreLookup } from '@steppe/scheduler/internal';
+import { EVALUATIONS, JOBS, type StateReader } from '@steppe/state';
 import {
   ALLOCATIONS,
+  CSI_VOLUMES,
+  csiVolumeKey,
   DEPLOYMENTS,
-  EVALUATIONS,
   HOST_VOLUMES,
   jobKey,
-  JOBS,
   NODES,
   SCHEDULER_CONFIGURATION,
   SCHEDULER_CONFIGURATION_KEY,
   VOLUME_CLAIMS,
-  type StateReader,
-} from '@steppe/state';
-import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import { isKeptForApp } from '../apps/kept-jobs.js';
 import { claimsOfJob } from '../volumes/volume-claims.js';
 import { groupOn, readIngressPlace, type IngressPlace } from './ingress-place.js';

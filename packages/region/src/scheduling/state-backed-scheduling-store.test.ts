@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { TimeSlicer } from '@steppe/runtime';
-import { ALLOCATIONS, EVALUATIONS, JOBS, MemoryEngine, NODES } from '@steppe/state';
+import { EVALUATIONS, JOBS, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 
 let engine: MemoryEngine;

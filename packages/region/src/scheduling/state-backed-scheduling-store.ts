@@ -1,41 +1,30 @@
-import {
-  isActiveDeployment,
-  isTerminalAllocation,
-  type Allocation,
-  type AllocationStop,
-  type Deployment,
-  type Evaluation,
-  type JobKey,
-  type Node,
-  type Plan,
-  type PlanResult,
+import type {
+  Allocation,
+  AllocationStop,
+  Deployment,
+  Evaluation,
+  JobKey,
+  Node,
+  Plan,
+  PlanResult,
 } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
+import { hasDiskPressure, isActiveDeployment, isTerminalAllocation } from '@steppe/domain/internal';
 import { SystemRandom, type Clock, type Random, type TimeSlicer } from '@steppe/runtime';
+import type { AwaitIndexOptions, CoreStore, SchedulingStore } from '@steppe/scheduler';
 import {
   awaitIndex,
   deploymentWrites,
+  holdsSlot,
+  latePlacements,
   newlyPlaced,
+  nodeProblem,
   planOutdated,
   planWrites,
+  preemptionWrites,
   volumeConflicts,
-  type AwaitIndexOptions,
-  type CoreStore,
-  type SchedulingStore,
-} from '@steppe/scheduler';
-import { holdsSlot, latePlacements, nodeProblem, preemptionWrites } from '@steppe/scheduler/internal';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  HOST_VOLUMES,
-  jobKey,
-  NODES,
-  prepareRow,
-  type PreparedRow,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
+} from '@steppe/scheduler/internal';
+import { EVALUATIONS, prepareRow, type PreparedRow, type StateReader, type StateStore } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, jobKey, NODES } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { putDeployments } from '../deployments/deployment-rows.js';
 import { removeNode } from '../nodes/admission/former-nodes.js';

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { jobKey, JOBS } from '@steppe/state';
+import { JOBS } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { jobVersion, jobVersions } from './job-rows.js';
 import { markVersion } from './version-marks.js';

@@ -1,13 +1,6 @@
 import type { Job, JobKey } from '@steppe/domain';
-import {
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  type JobRow,
-  type StateTransaction,
-  type VersionMarks,
-} from '@steppe/state';
+import { JOB_VERSIONS, JOBS, type JobRow, type StateTransaction, type VersionMarks } from '@steppe/state';
+import { jobKey, jobVersionKey } from '@steppe/state/internal';
 
 /**
  * Sets the stability or the tag (`undefined` removes it) of a job version, without rewriting the version.

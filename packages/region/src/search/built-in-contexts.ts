@@ -1,17 +1,14 @@
 import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
+import { EVALUATIONS, JOBS, type StateReader, type Table } from '@steppe/state';
 import {
   ALLOCATIONS,
   DEPLOYMENTS,
-  EVALUATIONS,
-  JOBS,
   NAMESPACES,
   NODE_POOLS,
   NODES,
   SCALING_POLICIES,
   VARIABLES,
-  type StateReader,
-  type Table,
-} from '@steppe/state';
+} from '@steppe/state/internal';
 import { jobOfRow } from '../scheduling/job-rows.js';
 import { EXTRA_CONTEXTS } from './extra-contexts.js';
 import { Scan } from './scan.js';

@@ -1,5 +1,4 @@
-import { HOST_VOLUMES, NODES, SERVICE_INSTANCES, SERVICES } from '@steppe/state';
-import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+import { CSI_VOLUMES, csiVolumeKey, HOST_VOLUMES, NODES, SERVICE_INSTANCES, SERVICES } from '@steppe/state/internal';
 import { joinHostPort } from '@steppe/values/internal';
 import { csiPlugins } from '../csi/plugins.js';
 import { Scan } from './scan.js';

@@ -1,4 +1,4 @@
-import { runSync, type Steps } from '@steppe/runtime/internal';
+import type { Steps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import type { Found } from './prefix-search.js';
 import { firstOf, Scan } from './scan.js';
@@ -19,17 +19,6 @@ export interface FuzzyMatch {
 }
 
 /** Finds names that contain a substring, ignoring case. For kinds without names, finds ids that begin with it. */
-export function fuzzySearch(
-  reader: StateReader,
-  text: string,
-  contexts: readonly SearchContext[],
-  scope: SearchScope,
-  options: FuzzySearchOptions,
-): Found<FuzzyMatch> {
-  return runSync(fuzzySearchSteps(reader, text, contexts, scope, options));
-}
-
-/** {@link fuzzySearch} in steps. */
 export function* fuzzySearchSteps(
   reader: StateReader,
   text: string,

@@ -1,4 +1,4 @@
-import { runSync, type Steps } from '@steppe/runtime/internal';
+import type { Steps } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { firstOf } from './scan.js';
 import type { SearchContext } from './search-context.js';
@@ -14,16 +14,6 @@ export interface Found<Match> {
 const LIMIT = 20;
 
 /** Finds the first ids of each kind that begin with a prefix. */
-export function prefixSearch(
-  reader: StateReader,
-  prefix: string,
-  contexts: readonly SearchContext[],
-  scope: SearchScope,
-): Found<string> {
-  return runSync(prefixSearchSteps(reader, prefix, contexts, scope));
-}
-
-/** {@link prefixSearch} in steps. */
 export function* prefixSearchSteps(
   reader: StateReader,
   prefix: string,

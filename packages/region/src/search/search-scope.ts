@@ -1,6 +1,7 @@
 import type { Acl, WorkloadClaim } from '@steppe/acl';
 import type { Namespace, NodePool, VariableKey } from '@steppe/domain';
-import { VARIABLES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { VARIABLES } from '@steppe/state/internal';
 import { namespacesOf } from '../jobs/namespaces.js';
 import { nodePoolsOf } from '../jobs/node-pools.js';
 import { Scan } from './scan.js';

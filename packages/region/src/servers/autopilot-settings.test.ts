@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { AUTOPILOT_CONFIGURATION_WIRE, DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, SingleServerLeadership } from '@steppe/state';
 import { SimClock } from '@steppe/testing';

@@ -1,12 +1,7 @@
-import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain';
+import { DEFAULT_AUTOPILOT_CONFIGURATION, type AutopilotConfiguration } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
-import {
-  AUTOPILOT_CONFIGURATION,
-  AUTOPILOT_CONFIGURATION_KEY,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';
 
 /** The region's current settings for its servers, or the default ones. */

@@ -1,13 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain';
+import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import {
-  AUTOPILOT_CONFIGURATION,
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  MemoryEngine,
-  type Leadership,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
+import { AUTOPILOT_CONFIGURATION } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { HealthWatch } from './health-watch.js';
 import type { RegionServer, ServerReport } from './region-server.js';

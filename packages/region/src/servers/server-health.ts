@@ -1,4 +1,4 @@
-import type { AutopilotConfiguration } from '@steppe/domain';
+import type { AutopilotConfiguration } from '@steppe/domain/internal';
 import type { RegionServer, ServerReport } from './region-server.js';
 
 export interface ServerHealth extends RegionServer {

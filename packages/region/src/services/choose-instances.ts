@@ -1,4 +1,4 @@
-import type { ServiceRegistration } from '@steppe/domain';
+import type { ServiceRegistration } from '@steppe/domain/internal';
 import { eachInSteps, runSync, type Steps } from '@steppe/runtime/internal';
 import { createHash } from 'node:crypto';
 

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { serviceHealth } from '@steppe/domain/internal';
-import { SERVICE_INSTANCES, SERVICES } from '@steppe/state';
+import { SERVICE_INSTANCES, SERVICES } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { putServices } from './service-writes.js';
 

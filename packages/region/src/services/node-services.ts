@@ -1,4 +1,5 @@
-import { ALLOCATIONS, SERVICE_INSTANCES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { touchInstance } from './service-writes.js';
 

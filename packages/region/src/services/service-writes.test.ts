@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import type { ReportedService } from '@steppe/domain';
-import { SERVICE_INSTANCES, SERVICES } from '@steppe/state';
+import { SERVICE_INSTANCES, SERVICES } from '@steppe/state/internal';
 import { putReportedAllocations } from '../scheduling/region-writes.js';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { chooseInstances } from './choose-instances.js';

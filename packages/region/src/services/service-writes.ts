@@ -1,5 +1,7 @@
-import { isClientTerminal, type Allocation, type ReportedService, type StoredService } from '@steppe/domain';
-import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES, type StateTransaction } from '@steppe/state';
+import type { Allocation, ReportedService } from '@steppe/domain';
+import { isClientTerminal, type StoredService } from '@steppe/domain/internal';
+import type { StateTransaction } from '@steppe/state';
+import { NODES, SERVICE_INSTANCES, serviceKey, SERVICES } from '@steppe/state/internal';
 import { isIP } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
 

@@ -1,5 +1,6 @@
 import type { SchedulerConfiguration } from '@steppe/domain';
-import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 
 type Safeguards = NonNullable<SchedulerConfiguration['safeguards']>;
 

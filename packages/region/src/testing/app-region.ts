@@ -1,9 +1,8 @@
 import { StorelessTokenResolver } from '@steppe/acl';
 import { JOB_WIRE, type Job, type JobKey } from '@steppe/domain';
 import type { JobAdmission } from '@steppe/extension';
-import { coreEvaluation, FORCE_GC } from '@steppe/scheduler';
-import { jobKey } from '@steppe/state';
-import { APPS, type AppRecord } from '@steppe/state/internal';
+import { coreEvaluation, FORCE_GC } from '@steppe/scheduler/internal';
+import { APPS, jobKey, type AppRecord } from '@steppe/state/internal';
 import { AppKeeper } from '../apps/app-keeper.js';
 import { Apps } from '../apps/apps.js';
 import { CronFollower } from '../apps/cron-follower.js';

@@ -1,13 +1,6 @@
-import {
-  allocationName,
-  DEPLOYMENT_TEXTS,
-  DEPLOYMENT_WIRE,
-  STORED_ALLOCATION_WIRE,
-  type Allocation,
-  type Deployment,
-  type GroupDeployment,
-} from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { STORED_ALLOCATION_WIRE, type Allocation, type Deployment } from '@steppe/domain';
+import { allocationName, DEPLOYMENT_TEXTS, DEPLOYMENT_WIRE, type GroupDeployment } from '@steppe/domain/internal';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import type { RegionFixture } from './region-fixture.js';
 

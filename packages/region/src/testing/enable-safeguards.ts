@@ -1,5 +1,6 @@
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain';
-import { SCHEDULER_CONFIGURATION, type StateStore } from '@steppe/state';
+import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import type { StateStore } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 
 const safeguards = {
   holdCsiVolumes: true,

@@ -1,4 +1,5 @@
-import { EVALUATION_WIRE, STORED_ALLOCATION_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
+import { STORED_ALLOCATION_WIRE, type Allocation, type Evaluation } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 
 const OF_JOB = { namespace: 'default', jobId: 'web' };
 

@@ -1,6 +1,5 @@
 import {
   canonicalJob,
-  EVALUATION_WIRE,
   JOB_WIRE,
   type Allocation,
   type AllocReport,
@@ -9,6 +8,7 @@ import {
   type Job,
   type NodeRegistration,
 } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { noMetrics } from '@steppe/runtime';
 import {
   BUILT_IN_SCHEDULERS,
@@ -21,16 +21,15 @@ import {
   type WorkerPool,
 } from '@steppe/scheduler';
 import {
-  ALLOCATIONS,
   BUILT_IN_TABLES,
   EngineStateStore,
   EVALUATIONS,
   MemoryEngine,
-  NODES,
   type Leader,
   type Leadership,
   type StateEngine,
 } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import { Secret } from '@steppe/values';
 import { DeploymentService } from '../deployments/deployment-service.js';

@@ -1,16 +1,6 @@
-import { isActiveDeployment, isTerminalAllocation } from '@steppe/domain';
-import { slotHoldMs } from '@steppe/domain/internal';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  NODES,
-  VARIABLES,
-  type RowIndexes,
-  type StateReader,
-  type Table,
-} from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import { isActiveDeployment, isTerminalAllocation, slotHoldMs } from '@steppe/domain/internal';
+import { EVALUATIONS, type RowIndexes, type StateReader, type Table } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES, RESTART_SLOTS, VARIABLES } from '@steppe/state/internal';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 
 /** How far a wait that began at this time has to move; 0 if it is in order. */

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { DEPLOYMENTS } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import fc from 'fast-check';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { shiftClock } from '../testing/shift-clock.js';

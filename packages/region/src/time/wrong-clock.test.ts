@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeAclToken, type Allocation, type Job } from '@steppe/domain';
 import { CoreScheduler } from '@steppe/scheduler';
-import { ACL_TOKENS } from '@steppe/state';
+import { ACL_TOKENS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { AclTokenGc } from '../acl/acl-token-gc.js';

@@ -1,15 +1,7 @@
-import { isTerminalAllocation, type JobKey, type Plan } from '@steppe/domain';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  NODES,
-  VOLUME_CLAIMS,
-  type StateReader,
-} from '@steppe/state';
+import type { JobKey, Plan } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey, jobVersionKey, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import { requireReadable, rowUnreadable, unreadableIn } from './unreadable-rows.js';

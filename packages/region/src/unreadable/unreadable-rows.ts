@@ -1,9 +1,7 @@
 import type { JobKey } from '@steppe/domain';
 import {
   JOB_VERSIONS,
-  jobKey,
   JOBS,
-  jobVersionKey,
   type Indexed,
   type StateReader,
   type StateSnapshot,
@@ -11,6 +9,7 @@ import {
   type Table,
   type UnreadableRow,
 } from '@steppe/state';
+import { jobKey, jobVersionKey } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError, type RegionError } from '../errors.js';
 

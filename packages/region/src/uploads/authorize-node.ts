@@ -1,7 +1,7 @@
 import type { NodeCredentials } from '@steppe/domain';
 import { uploadDigestsOf } from '@steppe/domain/internal';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
-import { ALLOC_TOMBSTONES, uploadKey, UPLOADS } from '@steppe/state/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOC_TOMBSTONES, ALLOCATIONS, uploadKey, UPLOADS } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';

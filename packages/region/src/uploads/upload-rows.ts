@@ -1,7 +1,7 @@
-import { isClientTerminal, type Allocation, type Job } from '@steppe/domain';
-import { uploadDigestsOf } from '@steppe/domain/internal';
-import { JOB_VERSIONS, jobKey, type StateReader, type StateTransaction } from '@steppe/state';
-import { APP_CONTENTS, uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
+import type { Allocation, Job } from '@steppe/domain';
+import { isClientTerminal, uploadDigestsOf } from '@steppe/domain/internal';
+import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
+import { APP_CONTENTS, jobKey, uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
 import { canonicalJob, JOB_WIRE } from '@steppe/domain';
-import { imageOf, imagePieces, NAMESPACES } from '@steppe/state';
-import { UPLOADS } from '@steppe/state/internal';
+import { imageOf, imagePieces, NAMESPACES, UPLOADS } from '@steppe/state/internal';
 import { createTempDirectory, eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { hash } from 'node:crypto';

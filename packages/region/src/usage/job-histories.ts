@@ -1,6 +1,7 @@
 import { USAGE_POINTS, UsageRing } from '@steppe/domain/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
-import { jobKey, JOBS, type JobRow, type StateReader } from '@steppe/state';
+import { JOBS, type JobRow, type StateReader } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import type { UsageLedger } from './usage-ledger.js';
 
 interface Entry {

@@ -9,7 +9,8 @@ import {
 } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import { abortable, Duty, type Steps } from '@steppe/runtime/internal';
-import { jobKey, type JobRow, type Leader, type Leadership, type StateStore } from '@steppe/state';
+import type { JobRow, Leader, Leadership, StateStore } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { ownNode } from '../nodes/node-secrets.js';
 import { JobHistories } from './job-histories.js';

@@ -1,6 +1,7 @@
-import { isClientTerminal, type Allocation, type Node } from '@steppe/domain';
+import type { Allocation, Node } from '@steppe/domain';
 import {
   capacityOf,
+  isClientTerminal,
   reservationOf,
   USAGE_INTERVAL_MS,
   type Amounts,
@@ -9,7 +10,8 @@ import {
 } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
-import { ALLOCATIONS, jobKey, NODES, type Commit, type StateSnapshot } from '@steppe/state';
+import type { Commit, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, jobKey, NODES } from '@steppe/state/internal';
 import { parentKeyOf } from '../launches/parent-key.js';
 import { UsageTally } from './usage-tally.js';
 

@@ -1,23 +1,15 @@
+import type { Variable, VariableKey } from '@steppe/domain';
 import {
   DEFAULT_NAMESPACE,
   itemsProblem,
   pathProblem,
-  type Variable,
   type VariableItems,
-  type VariableKey,
   type VariableLock,
   type VariableMetadata,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import {
-  NAMESPACES,
-  variableKey,
-  VARIABLES,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-  type VariableRow,
-} from '@steppe/state';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { NAMESPACES, variableKey, VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { waitForFirstKey, requireKey } from '../workload/active-key.js';

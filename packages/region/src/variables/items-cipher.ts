@@ -1,5 +1,6 @@
-import type { VariableItems } from '@steppe/domain';
-import { SIGNING_KEYS, type SigningKey, type StateReader, type VariableRow } from '@steppe/state';
+import type { VariableItems } from '@steppe/domain/internal';
+import type { SigningKey, StateReader } from '@steppe/state';
+import { SIGNING_KEYS, type VariableRow } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { regionError } from '../errors.js';

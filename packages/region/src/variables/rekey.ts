@@ -1,5 +1,6 @@
 import { TimeSlicer, type Clock } from '@steppe/runtime';
-import { variableKey, VARIABLES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { variableKey, VARIABLES } from '@steppe/state/internal';
 import { requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
 

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { VARIABLES, type Leadership } from '@steppe/state';
+import type { Leadership } from '@steppe/state';
+import { VARIABLES } from '@steppe/state/internal';
 import { StallingClock } from '@steppe/testing';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { readVariable } from './change-variable.js';

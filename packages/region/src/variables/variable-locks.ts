@@ -1,7 +1,9 @@
-import type { Variable, VariableItems, VariableKey, VariableLock, VariableMetadata } from '@steppe/domain';
+import type { Variable, VariableKey } from '@steppe/domain';
+import type { VariableItems, VariableLock, VariableMetadata } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ListeningTime, onBeat } from '@steppe/runtime/internal';
-import { variableKey, VARIABLES, type Leadership, type StateStore, type VariableRow } from '@steppe/state';
+import type { Leadership, StateStore } from '@steppe/state';
+import { variableKey, VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { requireReadable } from '../unreadable/unreadable-rows.js';

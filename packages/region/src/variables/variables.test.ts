@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { imageOf, imagePieces, SIGNING_KEYS, VARIABLES } from '@steppe/state';
+import { imageOf, imagePieces, SIGNING_KEYS, VARIABLES } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { SigningKeys } from '../workload/signing-keys.js';
 import { readVariable } from './change-variable.js';

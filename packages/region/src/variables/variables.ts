@@ -1,6 +1,8 @@
-import type { Variable, VariableItems, VariableKey } from '@steppe/domain';
+import type { Variable, VariableKey } from '@steppe/domain';
+import type { VariableItems } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
-import { variableKey, VARIABLES, type StateReader, type StateStore, type VariableRow } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
+import { variableKey, VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { changeVariable, readVariable, type VariableObstacle, type VariableOutcome } from './change-variable.js';
 

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
 import { runSync } from '@steppe/runtime/internal';
-import { EVALUATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
+import { EVALUATIONS } from '@steppe/state';
+import { HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { JobHealthCache } from '../jobs/health/job-health-cache.js';
 import { purgeCollectedNode, removeNode } from '../nodes/admission/former-nodes.js';
 import { RegionFixture } from '../testing/region-fixture.js';

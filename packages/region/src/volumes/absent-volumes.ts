@@ -1,17 +1,15 @@
+import type { Allocation, Evaluation, Job, JobKey, TaskGroup } from '@steppe/domain';
+import { allocationName, isTerminalAllocation, volumeName, type VolumeRequest } from '@steppe/domain/internal';
 import {
-  allocationName,
-  isTerminalAllocation,
-  volumeName,
-  type Allocation,
-  type Evaluation,
-  type Job,
-  type JobKey,
-  type TaskGroup,
-  type VolumeRequest,
-} from '@steppe/domain';
-import { ConditionCache, meets } from '@steppe/scheduler';
-import { causeOf, datacenterMatcher, isInPool, MAX_EXPLAINED_GROUPS } from '@steppe/scheduler/internal';
-import { EVALUATIONS, jobKey, NODES, VOLUME_CLAIMS, type StateReader } from '@steppe/state';
+  causeOf,
+  ConditionCache,
+  datacenterMatcher,
+  isInPool,
+  MAX_EXPLAINED_GROUPS,
+  meets,
+} from '@steppe/scheduler/internal';
+import { EVALUATIONS, type StateReader } from '@steppe/state';
+import { jobKey, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { allocationsOfJob, readJob } from '../scheduling/job-rows.js';
 import {
   describeLocation,

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
-import { HOST_VOLUMES, NAMESPACES } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import { APPS, HOST_VOLUMES, NAMESPACES } from '@steppe/state/internal';
 import { AppRegion, SHOP } from '../testing/app-region.js';
 import { appVolumeProblem } from './app-volume-guard.js';
 import { decodeVolume, HostVolumes } from './host-volumes.js';

@@ -1,8 +1,7 @@
-import type { DynamicVolume } from '@steppe/domain';
+import { parseAppVolume, type DynamicVolume } from '@steppe/domain/internal';
 import { isAppService } from '@steppe/domain/apps/internal';
-import { parseAppVolume } from '@steppe/domain/internal';
-import { HOST_VOLUMES, jobKey, JOBS, NAMESPACES, type StateReader } from '@steppe/state';
-import { APPS } from '@steppe/state/internal';
+import { JOBS, type StateReader } from '@steppe/state';
+import { APPS, HOST_VOLUMES, jobKey, NAMESPACES } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { jobOfRow } from '../scheduling/job-rows.js';

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
 import { SeededRandom } from '@steppe/runtime/simulation';
-import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume, HostVolumes, usersOf } from './host-volumes.js';
 

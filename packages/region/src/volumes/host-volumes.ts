@@ -1,28 +1,17 @@
+import { isUuid, type Allocation, type Node, type StoredVolume } from '@steppe/domain';
 import {
   ALL_NODE_POOL,
   DEFAULT_NAMESPACE,
   DYNAMIC_VOLUME_WIRE,
   isClientTerminal,
-  isUuid,
   volumeName,
-  type Allocation,
   type DynamicVolume,
-  type Node,
-  type StoredVolume,
   type VolumeClaim,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { ConditionCache, isReady, meets } from '@steppe/scheduler';
-import {
-  ALLOCATIONS,
-  HOST_VOLUMES,
-  NAMESPACES,
-  NODES,
-  VOLUME_CLAIMS,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-} from '@steppe/state';
+import { ConditionCache, isReady, meets } from '@steppe/scheduler/internal';
+import type { Indexed, StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, NAMESPACES, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';

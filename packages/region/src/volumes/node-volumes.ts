@@ -6,7 +6,8 @@ import type {
   VolumesQuery,
 } from '@steppe/domain';
 import type { Clock } from '@steppe/runtime';
-import { HOST_VOLUMES, type StateReader, type StateStore } from '@steppe/state';
+import type { StateReader, StateStore } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { writeEach } from '../scheduling/write-in-batches.js';
 import { deleteClaimsOfVolumes, deleteVolume } from './volume-claims.js';

@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { SeededRandom } from '@steppe/runtime/simulation';
-import { CoreScheduler, FORCE_GC } from '@steppe/scheduler';
-import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state';
+import { CoreScheduler } from '@steppe/scheduler';
+import { FORCE_GC } from '@steppe/scheduler/internal';
+import { HOST_VOLUMES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { deleteJob } from '../scheduling/job-rows.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume, HostVolumes } from './host-volumes.js';

@@ -1,15 +1,9 @@
-import type { Allocation, JobKey, VolumeClaim } from '@steppe/domain';
-import { groupFinder, type SchedulingState } from '@steppe/scheduler';
-import {
-  ALLOCATIONS,
-  HOST_VOLUMES,
-  jobKey,
-  VOLUME_CLAIMS,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
-import { IMPORT_RECORDS, importKey } from '@steppe/state/internal';
+import type { Allocation, JobKey } from '@steppe/domain';
+import type { VolumeClaim } from '@steppe/domain/internal';
+import type { SchedulingState } from '@steppe/scheduler';
+import { groupFinder } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS, HOST_VOLUMES, IMPORT_RECORDS, importKey, jobKey, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { createHash } from 'node:crypto';
 import { writeEach } from '../scheduling/write-in-batches.js';
 

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { HOST_VOLUMES } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { decodeVolume, HostVolumes } from './host-volumes.js';
 import { NodeVolumes } from './node-volumes.js';

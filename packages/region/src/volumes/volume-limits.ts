@@ -1,8 +1,9 @@
 // A node gets all its volumes in one message, and lists them in its registration. Both have a size limit.
-import type { DynamicVolume, StoredVolume } from '@steppe/domain';
-import { distinctCapabilities } from '@steppe/domain/internal';
+import type { StoredVolume } from '@steppe/domain';
+import { distinctCapabilities, type DynamicVolume } from '@steppe/domain/internal';
 import { jsonBytes, MAX_NAME_LENGTH, VOLUME_ROOM_BYTES } from '@steppe/domain/schema/internal';
-import { HOST_VOLUMES, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 
 const MAX_PATH_LENGTH = 4_096;

@@ -1,8 +1,7 @@
-import type { DynamicVolume } from '@steppe/domain';
-import { isReady } from '@steppe/scheduler';
-import { quoted, unavailableState } from '@steppe/scheduler/internal';
-import { HOST_VOLUMES, NODES, VOLUME_CLAIMS, type StateReader } from '@steppe/state';
-import { FORMER_NODES } from '@steppe/state/internal';
+import type { DynamicVolume } from '@steppe/domain/internal';
+import { isReady, quoted, unavailableState } from '@steppe/scheduler/internal';
+import type { StateReader } from '@steppe/state';
+import { FORMER_NODES, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 
 /** A host volume, and the node that has it or had it last. */
 export interface VolumeLocation {

@@ -1,4 +1,4 @@
-import { problemText, type DynamicVolume } from '@steppe/domain';
+import { problemText, type DynamicVolume } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { sizeProblems } from './volume-limits.js';
 

@@ -1,4 +1,5 @@
-import { SIGNING_KEYS, type SigningKey, type StateReader, type StateStore } from '@steppe/state';
+import type { SigningKey, StateReader, StateStore } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 
 /** How long a write waits for the first root key of a new region, milliseconds. */

@@ -1,18 +1,10 @@
-import { identitiesOf, isClientTerminal, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { identitiesOf, isClientTerminal } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import { TimeSlicer, type Clock, type Logger, type Phase, type Random, type Startable } from '@steppe/runtime';
 import { abortable, ClockWatch, Duty } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  SIGNING_KEYS,
-  VARIABLES,
-  type Indexed,
-  type Leadership,
-  type SigningKey,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
+import type { Indexed, Leadership, SigningKey, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { ALLOCATIONS, SIGNING_KEYS, VARIABLES } from '@steppe/state/internal';
 import { errorMessage, Secret } from '@steppe/values';
 import { exportJWK, exportPKCS8, generateKeyPair } from 'jose';
 import { encryptsMethods, rekeyMethods } from '../auth-methods/method-secrets.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { SIGNING_KEYS } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { createLocalJWKSet, decodeJwt, decodeProtectedHeader, jwtVerify, SignJWT } from 'jose';

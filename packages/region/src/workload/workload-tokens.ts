@@ -1,19 +1,18 @@
-import { signedTokenInvalid, tokenMalformed, type WorkloadIdentity, type WorkloadVerifier } from '@steppe/acl';
+import type { WorkloadIdentity, WorkloadVerifier } from '@steppe/acl';
+import { signedTokenInvalid, tokenMalformed } from '@steppe/acl/internal';
+import type { Allocation, Job, SignedIdentity, Task, TaskIdentity } from '@steppe/domain';
 import {
   API_AUDIENCE,
+  DEFAULT_VAULT_IDENTITY,
   identitiesOf,
+  interpolateClaim,
   isClientTerminal,
-  type Allocation,
-  type Job,
-  type SignedIdentity,
-  type Task,
-  type TaskIdentity,
-} from '@steppe/domain';
-import { DEFAULT_VAULT_IDENTITY, interpolateClaim, type ClaimVariables } from '@steppe/domain/internal';
+  type ClaimVariables,
+} from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { ALLOCATIONS, NODES, SIGNING_KEYS, type StateReader, type StateStore } from '@steppe/state';
-import { NODE_EVICTIONS } from '@steppe/state/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS, NODE_EVICTIONS, NODES, SIGNING_KEYS } from '@steppe/state/internal';
 import { errorMessage, type Secret } from '@steppe/values';
 import { decodeJwt, decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from './active-key.js';

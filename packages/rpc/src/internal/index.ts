@@ -5,3 +5,4 @@
 export { deriveClientKey } from '../handshake/client-key.js';
 export { PeerTrust } from '../handshake/peer-trust.js';
 export { fleetMethod } from '../method/fleet-method.js';
+export { checkCertificateNames } from '../handshake/peer-certificate.js';

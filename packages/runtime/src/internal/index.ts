@@ -70,3 +70,6 @@ export { abandonLookups, lookUpHost, sharedLookup } from '../net/host-lookup.js'
 export { Duty } from '../lifecycle/duty.js';
 export { ProgressProbe } from '../lifecycle/progress-probe.js';
 export { DutyService } from '../lifecycle/duty-service.js';
+export { jsonLine, jsonLines } from '../program/json-lines.js';
+export { makePrivateFolder, SocketFolder } from '../program/private-folder.js';
+export { isAlive, isSameProcess, PROCESSES, processId, statOf } from '../program/process-id.js';

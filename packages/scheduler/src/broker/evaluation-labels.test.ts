@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { EVALUATION_WIRE } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 import { evaluationLabels } from './evaluation-labels.js';
 
 test.each([

@@ -1,13 +1,11 @@
+import type { HostVolume, Job, Node, TaskGroup } from '@steppe/domain';
 import {
+  cniNetworkName,
   volumeName,
   type Constraint,
-  type HostVolume,
-  type Job,
-  type Node,
-  type TaskGroup,
+  type PlacementCause,
   type VolumeRequest,
-} from '@steppe/domain';
-import { cniNetworkName, type PlacementCause } from '@steppe/domain/internal';
+} from '@steppe/domain/internal';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { constraintText } from '../feasibility/feasibility.js';
 import { resolveTarget } from '../feasibility/target.js';

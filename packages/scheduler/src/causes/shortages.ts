@@ -1,5 +1,5 @@
-import { allPortsOf, type Allocation, type Node } from '@steppe/domain';
-import type { PlacementCause } from '@steppe/domain/internal';
+import type { Allocation, Node } from '@steppe/domain';
+import { allPortsOf, type PlacementCause } from '@steppe/domain/internal';
 import type { ProposedOnNode } from '../placement/placement-context.js';
 import { grouped } from '../reconcile/grouped.js';
 import { capacityOf, type Usage } from '../resources/node-fit.js';

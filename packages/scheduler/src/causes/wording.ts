@@ -1,5 +1,6 @@
 import type { PlacementCause } from '@steppe/domain/internal';
-import { editDistance, goQuote } from '@steppe/values';
+import { goQuote } from '@steppe/values';
+import { editDistance } from '@steppe/values/internal';
 
 const MAX_NAME = 64;
 const MAX_LISTED = 6;

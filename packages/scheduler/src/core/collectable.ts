@@ -1,15 +1,10 @@
+import type { Allocation, Deployment, Evaluation, Job, JobKey, Node } from '@steppe/domain';
 import {
   isActiveDeployment,
   isClientTerminal,
   isTerminalAllocation,
   isTerminalEvaluation,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type JobKey,
-  type Node,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
 import type { CoreLookup } from './core-state.js';
 import { diskDemand } from './disk-demand.js';

@@ -1,6 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import {
-  DEPLOYMENT_WIRE,
   TASK_STATE_WIRE,
   type Allocation,
   type Deployment,
@@ -8,6 +7,7 @@ import {
   type Job,
   type Node,
 } from '@steppe/domain';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
 import { silentLogger } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';

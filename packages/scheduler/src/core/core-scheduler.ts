@@ -1,4 +1,5 @@
-import { CORE_NAMESPACE, CORE_PRIORITY, newEvaluation, type Evaluation, type Job, type JobKey } from '@steppe/domain';
+import { newEvaluation, type Evaluation, type Job, type JobKey } from '@steppe/domain';
+import { CORE_NAMESPACE, CORE_PRIORITY } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';

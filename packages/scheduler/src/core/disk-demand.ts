@@ -1,5 +1,5 @@
-import { isTerminalAllocation, type Allocation, type Job } from '@steppe/domain';
-import { hasStickyDisk, wasSetUp, type DiskDemand } from '@steppe/domain/internal';
+import type { Allocation, Job } from '@steppe/domain';
+import { hasStickyDisk, isTerminalAllocation, wasSetUp, type DiskDemand } from '@steppe/domain/internal';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import { hasLostReconnect, isDisplaced } from '../reconcile/replacement-history.js';
 

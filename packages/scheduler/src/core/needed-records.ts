@@ -1,5 +1,6 @@
 // Records that have ended, but still decide what runs. Without them, the next evaluation would decide otherwise.
-import { isServerTerminal, isTerminalAllocation, type Allocation, type Deployment, type Job } from '@steppe/domain';
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import { isBlameless } from '../reconcile/failed-allocations.js';
 import { grouped } from '../reconcile/grouped.js';
 import { isDisplaced, ReplacementHistory } from '../reconcile/replacement-history.js';

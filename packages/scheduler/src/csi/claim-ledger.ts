@@ -1,6 +1,6 @@
-import { isTerminalAllocation, type Node } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { claimsConflict, isSingleNodeMode, isTerminalAllocation } from '@steppe/domain/internal';
 import type { CsiClaim, CsiNodePlugin } from '@steppe/domain/csi/internal';
-import { claimsConflict, isSingleNodeMode } from '@steppe/domain/internal';
 import type { CsiPlacement, CsiUser, SchedulingState } from '../state/scheduling-state.js';
 
 /** Why an allocation cannot claim a volume on a node. */

@@ -1,4 +1,5 @@
-import { volumeName, type TaskGroup, type VolumeRequest } from '@steppe/domain';
+import type { TaskGroup } from '@steppe/domain';
+import { volumeName, type VolumeRequest } from '@steppe/domain/internal';
 import type { CsiClaim } from '@steppe/domain/csi/internal';
 
 export const csiRequests = ({ volumes }: TaskGroup): readonly VolumeRequest[] =>

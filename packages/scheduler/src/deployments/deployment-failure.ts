@@ -1,5 +1,4 @@
-import { sameSpecification } from '@steppe/domain';
-import { rollbackSuffix } from '@steppe/domain/internal';
+import { rollbackSuffix, sameSpecification } from '@steppe/domain/internal';
 import { isOfCurrentJob, type DeploymentChange, type DeploymentView } from './deployment-store.js';
 
 export interface DeploymentFailure {

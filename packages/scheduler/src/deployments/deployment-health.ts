@@ -1,4 +1,5 @@
-import type { Allocation, Deployment, GroupDeployment } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import type { GroupDeployment } from '@steppe/domain/internal';
 
 /**
  * Updates a deployment's counters for a reported allocation health, even if the deployment is terminal.

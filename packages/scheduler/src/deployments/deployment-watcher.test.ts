@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { DEPLOYMENT_WIRE, type Allocation, type Deployment, type Job } from '@steppe/domain';
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { DEPLOYMENT_WIRE } from '@steppe/domain/internal';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { allocationOf } from '../testing/allocation-of.js';
 import { jobOf } from '../testing/job-of.js';

@@ -1,11 +1,5 @@
-import {
-  DEPLOYMENT_TEXTS,
-  isActiveDeployment,
-  isServerTerminal,
-  withTransition,
-  type Allocation,
-  type Evaluation,
-} from '@steppe/domain';
+import type { Allocation, Evaluation } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment, isServerTerminal, withTransition } from '@steppe/domain/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,12 +1,5 @@
-import {
-  isActiveDeployment,
-  isCanarying,
-  type Allocation,
-  type Deployment,
-  type GroupDeployment,
-  type Job,
-  type Plan,
-} from '@steppe/domain';
+import type { Allocation, Deployment, Job, Plan } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, type GroupDeployment } from '@steppe/domain/internal';
 import { grouped } from '../reconcile/grouped.js';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

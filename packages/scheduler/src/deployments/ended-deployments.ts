@@ -1,4 +1,5 @@
-import { DEPLOYMENT_TEXTS, isActiveDeployment, type Deployment, type DeploymentUpdate, type Job } from '@steppe/domain';
+import type { Deployment, DeploymentUpdate, Job } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isActiveDeployment } from '@steppe/domain/internal';
 import { hasSucceeded } from './group-progress.js';
 import type { JobDeployments } from './job-deployments.js';
 

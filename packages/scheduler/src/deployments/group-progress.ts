@@ -1,14 +1,12 @@
+import type { Allocation, Job, TaskGroup } from '@steppe/domain';
 import {
+  hasStickyVolume,
   isActiveDeployment,
   isCanarying,
   isServerTerminal,
-  type Allocation,
   type GroupDeployment,
-  type Job,
-  type TaskGroup,
   type UpdateStrategy,
-} from '@steppe/domain';
-import { hasStickyVolume } from '@steppe/domain/internal';
+} from '@steppe/domain/internal';
 import { isHalted, isProven, type JobDeployments } from './job-deployments.js';
 
 /** Progress of groups by name. */

@@ -1,4 +1,5 @@
-import { isActiveDeployment, type Deployment, type Job } from '@steppe/domain';
+import type { Deployment, Job } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain/internal';
 
 /** The deployments of a job, as its next plan sees them. */
 export interface JobDeployments {

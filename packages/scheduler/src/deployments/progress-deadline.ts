@@ -1,4 +1,5 @@
-import { isActiveDeployment, isCanarying, type Deployment, type GroupDeployment } from '@steppe/domain';
+import type { Deployment } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, type GroupDeployment } from '@steppe/domain/internal';
 
 /** Whether a group is subject to its progress deadline. Healthy canaries that await manual promotion are not. */
 function isBehind(group: GroupDeployment): boolean {

@@ -1,5 +1,5 @@
-import { isCanarying, isServerTerminal, isTerminalAllocation, type Allocation, type Deployment } from '@steppe/domain';
-import { updateOrder } from '@steppe/domain/internal';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { isCanarying, isServerTerminal, isTerminalAllocation, updateOrder } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from './deployment-store.js';
 import { withResetDeadline } from './progress-deadline.js';
 import { runningText } from './running-deployment.js';

@@ -1,4 +1,5 @@
-import { DEPLOYMENT_TEXTS, isCanarying, type Deployment } from '@steppe/domain';
+import type { Deployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isCanarying } from '@steppe/domain/internal';
 import { withResetDeadline } from './progress-deadline.js';
 
 /** The status description of a running deployment, which says whether promotion is manual or automatic. */

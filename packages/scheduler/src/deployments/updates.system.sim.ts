@@ -1,12 +1,12 @@
 import { expect, test } from '@jest/globals';
+import type { Deployment } from '@steppe/domain';
 import {
   DEPLOYMENT_TEXTS,
   isActiveDeployment,
   isCanarying,
   isServerTerminal,
   isTerminalAllocation,
-  type Deployment,
-} from '@steppe/domain';
+} from '@steppe/domain/internal';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';
 import { SimulatedRegion } from '../testing/simulated-region.js';

@@ -1,16 +1,14 @@
-import {
-  isActiveDeployment,
-  isNoOp,
-  isServerTerminal,
-  type Allocation,
-  type Deployment,
-  type DeploymentUpdate,
-  type Evaluation,
-  type Job,
-  type Node,
-  type PlanResult,
-  type TaskGroup,
+import type {
+  Allocation,
+  Deployment,
+  DeploymentUpdate,
+  Evaluation,
+  Job,
+  Node,
+  PlanResult,
+  TaskGroup,
 } from '@steppe/domain';
+import { isActiveDeployment, isNoOp, isServerTerminal } from '@steppe/domain/internal';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import { jobDeployments, type JobDeployments } from '../deployments/job-deployments.js';
 import { newDeployment, withGroups } from '../deployments/planned-deployment.js';

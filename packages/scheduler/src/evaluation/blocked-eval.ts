@@ -1,4 +1,5 @@
-import type { AllocMetric, Evaluation } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
+import type { AllocMetric } from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import type { ClassFindings } from '../feasibility/feasibility.js';
 import { followUpEvaluation } from './follow-up-evaluation.js';

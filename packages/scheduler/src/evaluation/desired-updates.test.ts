@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, EVALUATION_WIRE, JOB_WIRE, type Allocation } from '@steppe/domain';
+import { JOB_WIRE, type Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { desiredUpdates } from './desired-updates.js';
 
 const job = {

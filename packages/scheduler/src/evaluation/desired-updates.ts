@@ -1,12 +1,5 @@
-import {
-  DESIRED_UPDATES_WIRE,
-  isCanarying,
-  isTerminalAllocation,
-  type Allocation,
-  type DesiredUpdates,
-  type Evaluation,
-  type Job,
-} from '@steppe/domain';
+import type { Allocation, Evaluation, Job } from '@steppe/domain';
+import { DESIRED_UPDATES_WIRE, isCanarying, isTerminalAllocation, type DesiredUpdates } from '@steppe/domain/internal';
 import type { DraftPlan } from '../worker/planner.js';
 
 /** Mutable counters for one group. */

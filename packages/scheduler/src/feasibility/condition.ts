@@ -1,4 +1,5 @@
-import { parseVersion, parseVersionRange, type Node, type VersionRange } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { parseVersion, parseVersionRange, type VersionRange } from '@steppe/domain/internal';
 import { compilePattern, type TextPattern } from '@steppe/values';
 import { resolveTarget } from './target.js';
 

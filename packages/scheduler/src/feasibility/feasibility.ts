@@ -1,5 +1,5 @@
-import type { Constraint, Job, Node, TaskGroup } from '@steppe/domain';
-import { unplaceableReason } from '@steppe/domain/internal';
+import type { Job, Node, TaskGroup } from '@steppe/domain';
+import { unplaceableReason, type Constraint } from '@steppe/domain/internal';
 import { parseGoBool } from '@steppe/values';
 import { claimsFor, csiRequests, volumeResource } from '../csi/claims.js';
 import { obstacleReason } from '../csi/obstacle-reason.js';

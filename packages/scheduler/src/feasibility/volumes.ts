@@ -1,13 +1,5 @@
-import {
-  isTerminalAllocation,
-  volumeName,
-  type Allocation,
-  type HostVolume,
-  type JobKey,
-  type Node,
-  type TaskGroup,
-  type VolumeRequest,
-} from '@steppe/domain';
+import type { Allocation, HostVolume, JobKey, Node, TaskGroup } from '@steppe/domain';
+import { isTerminalAllocation, volumeName, type VolumeRequest } from '@steppe/domain/internal';
 import type { PlacementContext } from '../placement/placement-context.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { withTransition, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { withTransition } from '@steppe/domain/internal';
 import { SeededRandom } from '@steppe/testing';
 import { current, pass, runningJob, webJob } from '../testing/running-job.js';
 import type { SchedulerHarness } from '../testing/scheduler-harness.js';

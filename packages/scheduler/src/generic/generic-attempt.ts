@@ -1,12 +1,11 @@
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
 import {
+  hasStickyDisk,
+  hasStickyVolume,
   isServerTerminal,
   isTerminalAllocation,
-  type Allocation,
-  type Job,
-  type Node,
-  type TaskGroup,
-} from '@steppe/domain';
-import { hasStickyDisk, hasStickyVolume, type FailedMetric } from '@steppe/domain/internal';
+  type FailedMetric,
+} from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import fc from 'fast-check';
 import { capacityOf, exhaustedDimension, usedBy } from '../resources/node-fit.js';
 import { groupOf, jobOf } from '../testing/job-of.js';

@@ -1,13 +1,6 @@
 import { expect, test } from '@jest/globals';
-import {
-  isActiveDeployment,
-  isCanarying,
-  isServerTerminal,
-  isTerminalAllocation,
-  type Allocation,
-  type Job,
-  type Node,
-} from '@steppe/domain';
+import type { Allocation, Job, Node } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import fc from 'fast-check';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { SchedulerHarness } from '../testing/scheduler-harness.js';

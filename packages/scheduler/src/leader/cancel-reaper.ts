@@ -1,4 +1,5 @@
-import { isTerminalEvaluation, type Evaluation } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
+import { isTerminalEvaluation } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';

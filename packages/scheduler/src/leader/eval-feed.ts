@@ -1,4 +1,5 @@
-import { isClientTerminal, type Allocation, type Evaluation, type Node } from '@steppe/domain';
+import type { Allocation, Evaluation, Node } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import type { BlockedEvals } from '../blocked/blocked-evals.js';
 import type { EvalBroker } from '../broker/eval-broker.js';
 import { volumeResource } from '../csi/claims.js';

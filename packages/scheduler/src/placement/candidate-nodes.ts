@@ -1,5 +1,5 @@
-import type { AllocMetric, Job, Node } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
+import type { Job, Node } from '@steppe/domain';
+import { hasDiskPressure, type AllocMetric } from '@steppe/domain/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

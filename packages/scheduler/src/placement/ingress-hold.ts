@@ -1,5 +1,5 @@
-import { allPortsOf, totalsOf, type Allocation, type JobKey, type TaskGroup } from '@steppe/domain';
-import { staticPortsOf } from '@steppe/domain/internal';
+import type { Allocation, JobKey, TaskGroup } from '@steppe/domain';
+import { allPortsOf, staticPortsOf, totalsOf } from '@steppe/domain/internal';
 import { NO_CORES } from '../rank/assign-cores.js';
 import { NO_PORTS } from '../rank/assign-ports.js';
 import { usedBy, withUsage, type Usage } from '../resources/node-fit.js';

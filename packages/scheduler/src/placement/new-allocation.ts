@@ -1,5 +1,5 @@
-import { ALLOCATION_WIRE, type Allocation, type Job, type TaskGroup } from '@steppe/domain';
-import { withPreemptionNamespaces } from '@steppe/domain/internal';
+import type { Allocation, Job, TaskGroup } from '@steppe/domain';
+import { ALLOCATION_WIRE, withPreemptionNamespaces } from '@steppe/domain/internal';
 import { claimsFor } from '../csi/claims.js';
 import type { Placement } from './node-stack.js';
 

@@ -1,4 +1,5 @@
-import { totalsOf, type Affinity, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { totalsOf, type Affinity } from '@steppe/domain/internal';
 import { assignCores, NO_CORES, reservedBy } from '../rank/assign-cores.js';
 import { assignPorts, NO_PORTS } from '../rank/assign-ports.js';
 import { affinitiesOf, keepsApart, ownScores, type OwnScores } from '../rank/node-scores.js';

@@ -1,5 +1,10 @@
-import type { AllocatedResources, Allocation, AllocMetric, Job, Node, TaskGroup } from '@steppe/domain';
-import { unplaceableReason, type PlacementCause } from '@steppe/domain/internal';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import {
+  unplaceableReason,
+  type AllocatedResources,
+  type AllocMetric,
+  type PlacementCause,
+} from '@steppe/domain/internal';
 import type { Unplaced } from '../causes/filter-causes.js';
 import { placementCauses, type FilteredNode } from '../causes/placement-causes.js';
 import type { FullNode } from '../causes/shortages.js';

@@ -1,4 +1,5 @@
-import { isClientTerminal, isTerminalAllocation, type Allocation, type AllocationStop, type Job } from '@steppe/domain';
+import type { Allocation, AllocationStop, Job } from '@steppe/domain';
+import { isClientTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import { ClaimLedger } from '../csi/claim-ledger.js';
 import { usedBy, withUsage, type Usage } from '../resources/node-fit.js';
 import { ConditionCache } from '../feasibility/condition.js';

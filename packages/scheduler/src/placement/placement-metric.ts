@@ -1,4 +1,5 @@
-import { ALLOC_METRIC_WIRE, type AllocMetric, type Node, type NodeScore } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, type AllocMetric, type NodeScore } from '@steppe/domain/internal';
 import type { OwnScores } from '../rank/node-scores.js';
 
 /** Number of node scores that are kept. */

@@ -1,5 +1,5 @@
-import { allPortsOf, isServerTerminal, type Allocation, type Job, type Node, type TaskGroup } from '@steppe/domain';
-import { staticPortsOf } from '@steppe/domain/internal';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { allPortsOf, isServerTerminal, staticPortsOf } from '@steppe/domain/internal';
 import { assignPorts } from '../rank/assign-ports.js';
 import { preemptionScore } from '../rank/preemption-score.js';
 import type { EvaluationRandom } from '../rank/seeded-order.js';

@@ -1,4 +1,5 @@
-import type { AllocatedResources, SchedulerConfiguration, TaskGroup } from '@steppe/domain';
+import type { SchedulerConfiguration, TaskGroup } from '@steppe/domain';
+import type { AllocatedResources } from '@steppe/domain/internal';
 import type { AssignedCores } from '../rank/assign-cores.js';
 import type { AssignedPorts } from '../rank/assign-ports.js';
 

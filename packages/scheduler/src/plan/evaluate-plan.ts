@@ -1,13 +1,5 @@
-import {
-  isClientTerminal,
-  isNoOp,
-  isTerminalAllocation,
-  type Allocation,
-  type Node,
-  type Plan,
-  type PlanResult,
-} from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
+import type { Allocation, Node, Plan, PlanResult } from '@steppe/domain';
+import { hasDiskPressure, isClientTerminal, isNoOp, isTerminalAllocation } from '@steppe/domain/internal';
 import { claimConflicts, withClaims } from '../csi/plan-claims.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';

@@ -1,4 +1,5 @@
-import { allPortsOf, type Allocation, type Node, type Plan } from '@steppe/domain';
+import type { Allocation, Node, Plan } from '@steppe/domain';
+import { allPortsOf } from '@steppe/domain/internal';
 import { ingressHold, usedWithHold } from '../placement/ingress-hold.js';
 import { capacityOf, exceededLimit } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

@@ -1,4 +1,5 @@
-import { isNoOp, type Plan, type PlanResult } from '@steppe/domain';
+import type { Plan, PlanResult } from '@steppe/domain';
+import { isNoOp } from '@steppe/domain/internal';
 import { measure, TimeSlicer, type Clock, type Logger, type Metrics } from '@steppe/runtime';
 import { errorMessage, isSteppeError, SteppeError } from '@steppe/values';
 import { SCHEDULER_METRICS } from '../metrics.js';

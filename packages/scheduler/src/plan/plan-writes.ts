@@ -1,12 +1,5 @@
-import {
-  isClientTerminal,
-  isServerTerminal,
-  type Allocation,
-  type AllocationStop,
-  type Plan,
-  type PlanResult,
-} from '@steppe/domain';
-import { successorsOf } from '@steppe/domain/internal';
+import type { Allocation, AllocationStop, Plan, PlanResult } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, successorsOf } from '@steppe/domain/internal';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

@@ -1,5 +1,5 @@
-import { isTerminalAllocation, newEvaluation, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
-import { withPreemptionNamespaces } from '@steppe/domain/internal';
+import { newEvaluation, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
+import { isTerminalAllocation, withPreemptionNamespaces } from '@steppe/domain/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
 export interface PreemptionWritesOptions {

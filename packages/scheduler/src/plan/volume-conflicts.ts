@@ -1,4 +1,5 @@
-import { isClientTerminal, volumeName, type Allocation, type Job, type Plan, type TaskGroup } from '@steppe/domain';
+import type { Allocation, Job, Plan, TaskGroup } from '@steppe/domain';
+import { isClientTerminal, volumeName } from '@steppe/domain/internal';
 import { hasRivalWriter, isOfGroup, usableVolume } from '../feasibility/volumes.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 

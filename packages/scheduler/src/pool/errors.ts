@@ -1,7 +1,7 @@
 import { SteppeError } from '@steppe/values';
 
 /** Error codes of the work pool. */
-export type WorkPoolErrorDetail =
+type WorkPoolErrorDetail =
   | { readonly code: 'WORK_OPTION_INVALID'; readonly option: string }
   | { readonly code: 'WORK_POOL_FULL'; readonly maxPending: number }
   | { readonly code: 'WORK_POOL_CLOSED' }

@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { isTerminalAllocation, type NodeResources } from '@steppe/domain';
+import type { NodeResources } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import fc from 'fast-check';
 import { capacityOf } from '../resources/node-fit.js';
 import { groupOf, jobOf } from '../testing/job-of.js';

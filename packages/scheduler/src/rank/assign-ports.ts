@@ -1,4 +1,5 @@
-import type { AllocatedPort, Allocation, JobNetwork, Node, Port, TaskGroup } from '@steppe/domain';
+import type { AllocatedPort, Allocation, Node, Port, TaskGroup } from '@steppe/domain';
+import type { JobNetwork } from '@steppe/domain/internal';
 import { resolveTarget } from '../feasibility/target.js';
 import { DEFAULT_HOST_NETWORK, hostAddresses } from '../resources/host-addresses.js';
 import { PortSet } from '../resources/port-set.js';

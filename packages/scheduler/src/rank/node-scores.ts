@@ -1,4 +1,5 @@
-import type { Affinity, Job, Node, TaskGroup } from '@steppe/domain';
+import type { Job, Node, TaskGroup } from '@steppe/domain';
+import type { Affinity } from '@steppe/domain/internal';
 import { prefersDifferentNodes } from '@steppe/domain/apps/internal';
 import { meets } from '../feasibility/condition.js';
 import type { PlacementContext } from '../placement/placement-context.js';

@@ -1,4 +1,5 @@
-import type { Job, Node, Spread, TaskGroup } from '@steppe/domain';
+import type { Job, Node, TaskGroup } from '@steppe/domain';
+import type { Spread } from '@steppe/domain/internal';
 import { resolveTarget } from '../feasibility/target.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 

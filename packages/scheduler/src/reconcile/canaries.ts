@@ -1,4 +1,5 @@
-import { isActiveDeployment, isCanarying, isServerTerminal, type Allocation, type Deployment } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, isServerTerminal } from '@steppe/domain/internal';
 import { canaryCount } from '../deployments/group-progress.js';
 import type { ClassifiedAllocations } from './classify-allocations.js';
 import { DESCRIPTIONS } from './descriptions.js';

@@ -1,4 +1,5 @@
-import { isClientTerminal, isServerTerminal, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 import { hasGivenUp, hasOpenWindow, isLostWhileStopping, nodeVerdict, selfStopMs, unknownFrom } from './disconnect.js';
 import { failureDecision } from './failed-allocations.js';

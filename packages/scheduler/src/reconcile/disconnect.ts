@@ -1,12 +1,5 @@
-import {
-  isClientTerminal,
-  isDrainForced,
-  isServerTerminal,
-  type Allocation,
-  type Job,
-  type Node,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { isClientTerminal, isDrainForced, isServerTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 
 /** Effect of a node's state on a live allocation. */

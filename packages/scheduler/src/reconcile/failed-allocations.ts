@@ -1,4 +1,5 @@
-import { isActiveDeployment, type Allocation, type Deployment } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 import type { GroupInput } from './reconciliation.js';
 import { rescheduleDecision, type RescheduleDecision } from './reschedule.js';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain';
+import { ALLOCATION_WIRE, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { SeededRandom } from '@steppe/testing';
 import { FollowUps } from './follow-ups.js';
 

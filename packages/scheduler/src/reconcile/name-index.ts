@@ -1,4 +1,4 @@
-import { allocationName } from '@steppe/domain';
+import { allocationName } from '@steppe/domain/internal';
 
 /** Names in use by a group's allocations. */
 export class NameIndex {

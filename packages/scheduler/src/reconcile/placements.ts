@@ -1,11 +1,5 @@
-import {
-  DEPLOYMENT_TEXTS,
-  isCanarying,
-  isServerTerminal,
-  type Allocation,
-  type Deployment,
-  type GroupDeployment,
-} from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import { DEPLOYMENT_TEXTS, isCanarying, isServerTerminal, type GroupDeployment } from '@steppe/domain/internal';
 import { canaryCount, progressAfter, rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';
 import { lackingCanaries, newCanaries, replacedCanaries } from './canaries.js';

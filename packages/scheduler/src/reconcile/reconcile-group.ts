@@ -1,4 +1,5 @@
-import { isCanarying, isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isCanarying, isTerminalAllocation, type GroupDeployment } from '@steppe/domain/internal';
 import { countBeforePromotion, splitCanaries, withoutExtraCanaries } from './canaries.js';
 import type { NameIndex } from './name-index.js';
 import { placements } from './placements.js';

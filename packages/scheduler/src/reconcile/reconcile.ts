@@ -1,5 +1,5 @@
-import { isCanarying, isTerminalAllocation, type Allocation, type Job } from '@steppe/domain';
-import { UPDATE_AFTER, updateOrder } from '@steppe/domain/internal';
+import type { Allocation, Job } from '@steppe/domain';
+import { isCanarying, isTerminalAllocation, UPDATE_AFTER, updateOrder } from '@steppe/domain/internal';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import { DESCRIPTIONS } from './descriptions.js';

@@ -1,12 +1,5 @@
-import {
-  isClientTerminal,
-  type Allocation,
-  type AllocationStop,
-  type DeploymentUpdate,
-  type Job,
-  type Node,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { Allocation, AllocationStop, DeploymentUpdate, Job, Node, TaskGroup } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from './descriptions.js';

@@ -1,4 +1,5 @@
-import { isServerTerminal, type Allocation, type Job } from '@steppe/domain';
+import type { Allocation, Job } from '@steppe/domain';
+import { isServerTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 
 /** Tracks which allocations of a group have been replaced, and which still await a replacement. */

@@ -1,4 +1,5 @@
-import type { Allocation, Evaluation, ReschedulePolicy, RescheduleEvent, RescheduleTracker } from '@steppe/domain';
+import type { Allocation, Evaluation } from '@steppe/domain';
+import type { RescheduleEvent, ReschedulePolicy, RescheduleTracker } from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
 import { unknownSinceMs } from './disconnect.js';
 

@@ -1,4 +1,5 @@
-import { isClientTerminal, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 import { survivorOf } from './disconnect.js';
 import { grouped } from './grouped.js';

@@ -1,6 +1,6 @@
 // A drain can let an allocation run on until its successor is healthy. The drainer decides when it stops.
-import { isClientTerminal, isServerTerminal, type Allocation } from '@steppe/domain';
-import { successorsOf } from '@steppe/domain/internal';
+import type { Allocation } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, successorsOf } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 import { nodeVerdict } from './disconnect.js';
 import type { NameIndex } from './name-index.js';

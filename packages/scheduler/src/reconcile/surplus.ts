@@ -1,5 +1,5 @@
-import { allocationIndex, type Allocation, type TaskGroup } from '@steppe/domain';
-import { hasStickyVolume } from '@steppe/domain/internal';
+import type { Allocation, TaskGroup } from '@steppe/domain';
+import { allocationIndex, hasStickyVolume } from '@steppe/domain/internal';
 import { grouped } from './grouped.js';
 import { oldVersion } from './old-version.js';
 import { endOf, type GroupInput, type StoppedAllocation } from './reconciliation.js';

@@ -1,13 +1,5 @@
-import {
-  allocationIndex,
-  allocationName,
-  isServerTerminal,
-  isTerminalAllocation,
-  type Allocation,
-  type Job,
-  type Node,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { allocationIndex, allocationName, isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import type { JobDeployments } from '../deployments/job-deployments.js';
 import { isNodeOf, isReady } from '../placement/candidate-nodes.js';

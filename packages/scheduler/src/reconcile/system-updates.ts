@@ -1,4 +1,5 @@
-import { isCanarying, isTerminalAllocation, type Allocation, type GroupDeployment } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { isCanarying, isTerminalAllocation, type GroupDeployment } from '@steppe/domain/internal';
 import { canaryCount, progressAfter, rollingUpdate, type GroupWork } from '../deployments/group-progress.js';
 import { updateLimit } from './update-limit.js';
 import type { VersionChanges } from './version-changes.js';

@@ -1,4 +1,5 @@
-import type { Allocation, Deployment, UpdateStrategy } from '@steppe/domain';
+import type { Allocation, Deployment } from '@steppe/domain';
+import type { UpdateStrategy } from '@steppe/domain/internal';
 import { isHalted } from '../deployments/job-deployments.js';
 
 /**

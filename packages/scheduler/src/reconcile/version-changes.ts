@@ -1,13 +1,5 @@
-import {
-  identitiesOf,
-  isClientTerminal,
-  type Allocation,
-  type Job,
-  type JobNetwork,
-  type Port,
-  type Task,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { Allocation, Job, Port, Task, TaskGroup } from '@steppe/domain';
+import { identitiesOf, isClientTerminal, type JobNetwork } from '@steppe/domain/internal';
 import { isObject } from '@steppe/values/internal';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import { isHalted } from '../deployments/job-deployments.js';

@@ -1,11 +1,5 @@
-import {
-  allPortsOf,
-  totalsOf,
-  type AllocatedResources,
-  type Allocation,
-  type Node,
-  type ResourceTotals,
-} from '@steppe/domain';
+import type { Allocation, Node } from '@steppe/domain';
+import { allPortsOf, totalsOf, type AllocatedResources, type ResourceTotals } from '@steppe/domain/internal';
 import { CoreSet } from './core-set.js';
 import { PortSet } from './port-set.js';
 

@@ -1,4 +1,5 @@
-import { allPortsOf, type AllocatedPort, type Allocation, type Node } from '@steppe/domain';
+import type { AllocatedPort, Allocation, Node } from '@steppe/domain';
+import { allPortsOf } from '@steppe/domain/internal';
 
 /** Address of ports that were assigned while the node had none. */
 const ANY = '';

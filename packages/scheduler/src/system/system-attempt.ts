@@ -1,14 +1,12 @@
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
 import {
   isActiveDeployment,
   isServerTerminal,
-  type Allocation,
+  unplaceableReason,
   type AllocMetric,
+  type FailedMetric,
   type GroupDeployment,
-  type Job,
-  type Node,
-  type TaskGroup,
-} from '@steppe/domain';
-import { unplaceableReason, type FailedMetric } from '@steppe/domain/internal';
+} from '@steppe/domain/internal';
 import type { Random } from '@steppe/runtime';
 import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { shortageCauses, type FullNode } from '../causes/shortages.js';

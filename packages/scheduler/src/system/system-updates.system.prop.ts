@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { isActiveDeployment, isCanarying, type Job } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
+import { isActiveDeployment, isCanarying } from '@steppe/domain/internal';
 import fc from 'fast-check';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';

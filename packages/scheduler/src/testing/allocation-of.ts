@@ -1,4 +1,5 @@
-import { ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 
 /** An allocation of the service job `web` that runs on `node-0` with 500 MHz and 256 MB, with the given changes. */
 export const allocationOf = (

@@ -1,4 +1,5 @@
-import { EVALUATION_WIRE, type Evaluation } from '@steppe/domain';
+import type { Evaluation } from '@steppe/domain';
+import { EVALUATION_WIRE } from '@steppe/domain/internal';
 
 /** A pending evaluation of the service job `web`, with the given changes. */
 export const evaluationOf = (id: string, changes: Partial<Evaluation> = {}): Evaluation => ({

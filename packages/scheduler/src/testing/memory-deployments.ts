@@ -1,4 +1,5 @@
-import { isActiveDeployment, newEvaluation } from '@steppe/domain';
+import { newEvaluation } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain/internal';
 import type { Clock, Random } from '@steppe/runtime';
 import type { DecideDeployment, DeploymentStore, DeploymentView } from '../deployments/deployment-store.js';
 import type { MemoryRegion } from './memory-region.js';

@@ -1,15 +1,14 @@
-import {
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  isTerminalEvaluation,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type Node,
-  type Plan,
-  type PlanResult,
-  type SchedulerConfiguration,
+import type {
+  Allocation,
+  Deployment,
+  Evaluation,
+  Job,
+  Node,
+  Plan,
+  PlanResult,
+  SchedulerConfiguration,
 } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, isTerminalEvaluation } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { withHealth } from '../deployments/deployment-health.js';
 import { deploymentWrites } from '../deployments/deployment-writes.js';

@@ -1,13 +1,5 @@
-import {
-  isNoOp,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-  type Node,
-  type Plan,
-  type PlanResult,
-} from '@steppe/domain';
+import type { Allocation, Deployment, Evaluation, Job, Node, Plan, PlanResult } from '@steppe/domain';
+import { isNoOp } from '@steppe/domain/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { withHealth } from '../deployments/deployment-health.js';
 import { promotion } from '../deployments/promotion.js';

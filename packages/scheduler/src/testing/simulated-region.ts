@@ -1,11 +1,5 @@
-import {
-  isTerminalAllocation,
-  isTerminalEvaluation,
-  type Allocation,
-  type Evaluation,
-  type Job,
-  type Node,
-} from '@steppe/domain';
+import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
+import { isTerminalAllocation, isTerminalEvaluation } from '@steppe/domain/internal';
 import { noMetrics, silentLogger, sleep } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { EvalBroker } from '../broker/eval-broker.js';

@@ -1,4 +1,5 @@
-import { isClientTerminal, type Allocation, type Job } from '@steppe/domain';
+import type { Allocation, Job } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import { isReplaceable } from '../reconcile/reschedule.js';
 import type { SimulatedRegion } from './simulated-region.js';
 

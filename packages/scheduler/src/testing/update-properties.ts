@@ -1,12 +1,5 @@
-import {
-  isCanarying,
-  isTerminalAllocation,
-  type Allocation,
-  type Job,
-  type Plan,
-  type PlanResult,
-  type TaskGroup,
-} from '@steppe/domain';
+import type { Allocation, Job, Plan, PlanResult, TaskGroup } from '@steppe/domain';
+import { isCanarying, isTerminalAllocation } from '@steppe/domain/internal';
 import { jobDeployments } from '../deployments/job-deployments.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import type { SchedulingState } from '../state/scheduling-state.js';

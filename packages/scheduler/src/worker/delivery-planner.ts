@@ -1,5 +1,5 @@
-import { isTerminalEvaluation, type Evaluation, type Plan, type PlanResult } from '@steppe/domain';
-import type { PlacementCause } from '@steppe/domain/internal';
+import type { Evaluation, Plan, PlanResult } from '@steppe/domain';
+import { isTerminalEvaluation, type PlacementCause } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { isTerminalAllocation } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
 import { evaluationOf } from '../testing/evaluation-of.js';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Member, NodeRegistration } from '@steppe/domain';
-import { NODES, type Commit } from '@steppe/state';
+import type { Commit } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { AddressFeed } from './address-feed.js';
 import { nodeAddresses, withSeenAddress } from './machine-addresses.js';

@@ -1,5 +1,6 @@
 import { parseServerMember, type Membership } from '@steppe/gossip';
-import { NODES, type Commit, type StateStore } from '@steppe/state';
+import type { Commit, StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { nodeAddresses, serverAddresses } from './machine-addresses.js';
 
 interface RegionAddressesDeps {

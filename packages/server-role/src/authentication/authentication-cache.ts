@@ -1,4 +1,4 @@
-import { signedTokenInvalid } from '@steppe/acl';
+import { signedTokenInvalid } from '@steppe/acl/internal';
 import type { Clock } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';

@@ -1,4 +1,4 @@
-import { signedTokenInvalid } from '@steppe/acl';
+import { signedTokenInvalid } from '@steppe/acl/internal';
 import type { Authenticator, Principal } from '@steppe/extension';
 import { describeFailure, withoutSecrets } from '@steppe/extension/internal';
 import { collectByKey, type Clock, type Logger } from '@steppe/runtime';

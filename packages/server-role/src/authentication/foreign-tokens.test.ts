@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { callerLabel, ServerTokenResolver, type AclSource, type ResolvedCaller } from '@steppe/acl';
-import { TokenReference } from '@steppe/acl/internal';
+import { ServerTokenResolver, type AclSource, type ResolvedCaller } from '@steppe/acl';
+import { callerLabel, TokenReference } from '@steppe/acl/internal';
 import { decodeAclPolicy } from '@steppe/domain';
 import type { Authenticator } from '@steppe/extension';
 import { RecordingLogger, SimClock } from '@steppe/runtime/simulation';

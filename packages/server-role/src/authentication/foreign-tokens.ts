@@ -1,8 +1,8 @@
-import { ANONYMOUS_TOKEN } from '@steppe/acl';
-import { TokenReference } from '@steppe/acl/internal';
+import { ANONYMOUS_TOKEN, TokenReference } from '@steppe/acl/internal';
 import { isUuid, type AclToken } from '@steppe/domain';
-import { roleByName } from '@steppe/region';
-import { ACL_ROLES, type StateReader, type StateStore } from '@steppe/state';
+import { roleByName } from '@steppe/region/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ACL_ROLES } from '@steppe/state/internal';
 import { msToNanoseconds, type Secret } from '@steppe/values';
 import { AuthenticationCache } from './authentication-cache.js';
 import { AuthenticatorChain, type Authenticated, type AuthenticatorChainDeps } from './authenticator-chain.js';

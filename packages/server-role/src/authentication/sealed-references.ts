@@ -1,6 +1,6 @@
-import { permissionDenied } from '@steppe/acl';
-import { TokenReference } from '@steppe/acl/internal';
-import { SIGNING_KEYS, type SigningKey, type StateReader } from '@steppe/state';
+import { permissionDenied, TokenReference } from '@steppe/acl/internal';
+import type { SigningKey, StateReader } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 import { createCipheriv, createDecipheriv, createHmac, hkdfSync } from 'node:crypto';
 

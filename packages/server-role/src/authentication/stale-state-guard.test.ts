@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
-import { ANONYMOUS_TOKEN, callerOfToken, MANAGEMENT_ACL, permissionDenied } from '@steppe/acl';
+import { MANAGEMENT_ACL } from '@steppe/acl';
+import { ANONYMOUS_TOKEN, callerOfToken, permissionDenied } from '@steppe/acl/internal';
 import type { Leadership, StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { StaleStateGuard } from './stale-state-guard.js';

@@ -1,5 +1,5 @@
 import type { ResolvedCaller, TokenResolver } from '@steppe/acl';
-import { FreshTokenResolver } from '@steppe/region';
+import { FreshTokenResolver } from '@steppe/region/internal';
 import type { Leadership, StateEngine, StateStore } from '@steppe/state';
 import { SteppeError, type Secret } from '@steppe/values';
 

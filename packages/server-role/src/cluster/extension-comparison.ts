@@ -1,5 +1,5 @@
 import type { LoadedExtension } from '@steppe/extension';
-import type { ServerReport } from '@steppe/region';
+import type { ServerReport } from '@steppe/region/internal';
 import type { Logger } from '@steppe/runtime';
 import { LRUCache } from '@steppe/values/internal';
 

@@ -1,5 +1,5 @@
 import { apiError } from '@steppe/http';
-import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import { awaitLeader, RPC_HOLD_MS } from '@steppe/region/internal';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { Leader, Leadership } from '@steppe/state';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { TokenReference } from '@steppe/acl/internal';
-import { secretDigest } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import { NodeTokens } from './node-tokens.js';

@@ -1,6 +1,7 @@
 import { TokenReference } from '@steppe/acl/internal';
 import { apiError } from '@steppe/http';
-import { ACL_TOKENS, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ACL_TOKENS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 import type { ForeignTokens } from '../authentication/foreign-tokens.js';
 

@@ -1,6 +1,6 @@
 import type { AgentIdentity } from '@steppe/agent-core';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
-import type { RegionServer } from '@steppe/region';
+import type { RegionServer } from '@steppe/region/internal';
 import type { Leadership, StoragePeer, StoragePeers } from '@steppe/state';
 
 export interface RegionServersDeps {

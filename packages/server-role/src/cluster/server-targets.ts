@@ -1,4 +1,5 @@
-import { memberName, type AgentIdentity } from '@steppe/agent-core';
+import type { AgentIdentity } from '@steppe/agent-core';
+import { memberName } from '@steppe/agent-core/internal';
 import type { Node } from '@steppe/domain';
 import { apiError, type AgentName, type Destination, type TargetQuery, type TargetResolver } from '@steppe/http';
 import type { AllocationQuery } from '@steppe/http/internal';

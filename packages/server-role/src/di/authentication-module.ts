@@ -1,11 +1,11 @@
 import { ServerTokenResolver } from '@steppe/acl';
 import { DefaultTokenResolver, TokenResolver, TokenResolverOptions } from '@steppe/acl/di';
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { vaultSettings } from '@steppe/config';
+import { vaultIdentitySettings, vaultSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { vaultIdentitySettings } from '@steppe/config/internal';
 import { Authenticator } from '@steppe/extension';
-import { AclEndpoints, FreshTokenResolver, StateAclSource, WorkloadTokens } from '@steppe/region';
+import { WorkloadTokens } from '@steppe/region';
+import { AclEndpoints, FreshTokenResolver, StateAclSource } from '@steppe/region/internal';
 import { RpcContribution } from '@steppe/rpc/di';
 import { Clock, many, namedLogger, provide, Random } from '@steppe/runtime/di';
 import { Leadership, StateEngine, StateStore } from '@steppe/state/di';

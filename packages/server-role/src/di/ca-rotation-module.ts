@@ -1,6 +1,5 @@
-import { memberName } from '@steppe/agent-core';
+import { memberName, RpcCertificates } from '@steppe/agent-core/internal';
 import { AgentIdentity, Reloadable } from '@steppe/agent-core/di';
-import { RpcCertificates } from '@steppe/agent-core/internal';
 import { Membership } from '@steppe/gossip/di';
 import { CaRotation, ROTATION, ServerCa, type CaReport, type Rotation } from '@steppe/region-api/internal';
 import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';

@@ -4,8 +4,7 @@ import { AgentClock, LeaveRequests, serverDir, StatusPing } from '@steppe/agent-
 import { AgentConfig } from '@steppe/config/di';
 import { EventSubscriber } from '@steppe/extension';
 import { Membership } from '@steppe/gossip/di';
-import { HealthWatch, StateReads } from '@steppe/region';
-import { ServerClocks, UploadReplica } from '@steppe/region/internal';
+import { HealthWatch, ServerClocks, StateReads, UploadReplica } from '@steppe/region/internal';
 import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';

@@ -1,7 +1,7 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { CertificateIssuer, NodeRenewCertificate, StatusJoinEndpoint } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { HealthWatch } from '@steppe/region';
+import { HealthWatch } from '@steppe/region/internal';
 import { Enrollment, JoinEndpoints, JoinStatus } from '@steppe/region-api/internal';
 import { rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';

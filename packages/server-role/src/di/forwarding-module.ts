@@ -1,10 +1,10 @@
 import { AgentIdentity, TargetResolver } from '@steppe/agent-core/di';
 import { RelayedRequestHandler, TokenSubstitution } from '@steppe/agent-core/internal';
 import { ClientRuntime } from '@steppe/client/di';
-import { awaitLeader, RPC_HOLD_MS } from '@steppe/region';
+import { awaitLeader, RPC_HOLD_MS } from '@steppe/region/internal';
 import { ReverseSessions, RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, optional, provide, Random } from '@steppe/runtime/di';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ForeignTokens } from '../authentication/foreign-tokens.js';

@@ -1,14 +1,7 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
-import {
-  LeaderSchedulingClient,
-  NodeAvailability,
-  SchedulerThreads,
-  SchedulingEndpoints,
-  SchedulingService,
-  StateBackedSchedulingStore,
-} from '@steppe/region';
-import { WaitRepair } from '@steppe/region/internal';
+import { NodeAvailability, SchedulerThreads, SchedulingService, StateBackedSchedulingStore } from '@steppe/region';
+import { LeaderSchedulingClient, SchedulingEndpoints, WaitRepair } from '@steppe/region/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, Metrics, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { PlanRejectionTracker } from '@steppe/scheduler';

@@ -1,6 +1,13 @@
-import { BUILD, memberName } from '@steppe/agent-core';
+import { BUILD } from '@steppe/agent-core';
+import {
+  FatalErrors,
+  InstalledVersion,
+  JoinResolver,
+  LocalMember,
+  memberName,
+  serverDir,
+} from '@steppe/agent-core/internal';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
-import { InstalledVersion, FatalErrors, JoinResolver, LocalMember, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { isPublicAddress } from '@steppe/values/internal';

@@ -1,20 +1,14 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
-import {
-  AllocReports,
-  NodeAllocations,
-  NodeRegistry,
-  NodeVolumes,
-  RegionMetrics,
-  WorkloadTokens,
-} from '@steppe/region';
+import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, WorkloadTokens } from '@steppe/region';
 import {
   JobTallyCache,
   NodeAdmission,
   NodeIdentities,
   NodeJwts,
   RegionLineage,
+  RegionMetrics,
   RegionUsage,
   RestartSlots,
 } from '@steppe/region/internal';

@@ -1,8 +1,8 @@
 import { Reloadable } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import { PlacementRule } from '@steppe/extension';
-import { LeaderPause, LeaderSchedulingClient, SchedulerThreads } from '@steppe/region';
-import { EvaluationRouter } from '@steppe/region/internal';
+import { SchedulerThreads } from '@steppe/region';
+import { EvaluationRouter, LeaderPause, LeaderSchedulingClient } from '@steppe/region/internal';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { waitForMicrotasks } from '@steppe/runtime/internal';

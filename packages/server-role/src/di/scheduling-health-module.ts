@@ -4,7 +4,7 @@ import { defineRpcMethod, rpcEndpoint } from '@steppe/rpc';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
 import { WorkerPool } from '@steppe/scheduler/di';
-import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state';
+import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { SchedulingMonitor } from '../scheduling/scheduling-monitor.js';

@@ -1,5 +1,5 @@
 import { combineModules } from '@steppe/agent-core/internal';
-import { RESOURCE_MODULES } from '@steppe/region-api/di';
+import { RESOURCE_MODULES } from '@steppe/region-api/internal';
 import { authenticationModule } from './authentication-module.js';
 import { caRotationModule } from './ca-rotation-module.js';
 import { closedPortsModule } from './closed-ports-module.js';

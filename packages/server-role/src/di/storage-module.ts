@@ -2,7 +2,7 @@ import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/d
 import { progressCheck, RequestAdmission, RpcCertificates, serverDir, StatusPing } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
-import { StateReads } from '@steppe/region';
+import { StateReads } from '@steppe/region/internal';
 import { ServerHost } from '@steppe/region-api/di';
 import { RpcClient } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';

@@ -1,6 +1,6 @@
 import { decodeAclPolicy, decodeAclRole, decodeAclToken, type AclToken } from '@steppe/domain';
-import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state';
-import { TableReplica, type Replica } from '@steppe/region';
+import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
+import { TableReplica, type Replica } from '@steppe/region/internal';
 
 const hashOf = ({ hash }: { readonly hash: string }): string => hash;
 /** ACL objects can always be deleted: tokens and roles keep the names, which then grant nothing. */

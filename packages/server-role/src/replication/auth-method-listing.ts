@@ -1,7 +1,6 @@
 import type { TokenResolver } from '@steppe/acl';
 import { apiError, type TargetResolver } from '@steppe/http';
-import type { StateReads } from '@steppe/region';
-import { sharedAuthItems, type SharedAuthItem } from '@steppe/region/internal';
+import { sharedAuthItems, type SharedAuthItem, type StateReads } from '@steppe/region/internal';
 import { defineRpcStream, rpcStreamEndpoint, type RpcClient, type RpcEndpoint } from '@steppe/rpc';
 import type { StateStore } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';

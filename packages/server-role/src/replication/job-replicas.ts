@@ -1,7 +1,15 @@
-import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
-import { deleteManyUploads, deleteUploadsOf, hasCsiVolumes } from '@steppe/region/internal';
-import { NAMESPACES, NODE_POOLS } from '@steppe/state';
-import { jobThatUses, TableReplica, usersOfPool, type Replica } from '@steppe/region';
+import { NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
+import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE } from '@steppe/domain/internal';
+import {
+  deleteManyUploads,
+  deleteUploadsOf,
+  hasCsiVolumes,
+  jobThatUses,
+  TableReplica,
+  usersOfPool,
+  type Replica,
+} from '@steppe/region/internal';
+import { NAMESPACES, NODE_POOLS } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 
 /**

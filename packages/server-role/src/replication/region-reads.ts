@@ -1,7 +1,7 @@
 import type { ApiRelay } from '@steppe/agent-core/internal';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { apiError, type TargetResolver } from '@steppe/http';
-import type { RegionRead, RegionSource } from '@steppe/region';
+import type { RegionRead, RegionSource } from '@steppe/region/internal';
 import { ACL_ERRORS } from '@steppe/region-api/internal';
 import type { Random } from '@steppe/runtime';
 import type { Secret } from '@steppe/values';

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { decodeAclPolicy, encodeAclPolicy, NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
-import { ACL_POLICIES, JOBS, NAMESPACES, NODE_POOLS, NODES } from '@steppe/state';
+import { JOBS } from '@steppe/state';
+import { ACL_POLICIES, NAMESPACES, NODE_POOLS, NODES } from '@steppe/state/internal';
 import { RegionFixture } from '@steppe/region/testing';
 import { ACL_REPLICAS } from './acl-replicas.js';
 import { JOB_REPLICAS } from './job-replicas.js';
-import type { Replica } from '@steppe/region';
+import type { Replica } from '@steppe/region/internal';
 
 /** The API of the authoritative region, with replies by path. */
 class Owner {

@@ -14,15 +14,16 @@ import {
   type AgentClock,
 } from '@steppe/agent-core/internal';
 import type { HeartbeatReply, NodeCredentials } from '@steppe/domain';
-import type { CsiAttachments, NodeAdmission, RegionUsage, RestartSlots, SelfDrains } from '@steppe/region/internal';
 import {
   awaitLeader,
   RPC_HOLD_MS,
-  type AllocReports,
-  type NodeAllocations,
-  type NodeRegistry,
-  type NodeVolumes,
-} from '@steppe/region';
+  type CsiAttachments,
+  type NodeAdmission,
+  type RegionUsage,
+  type RestartSlots,
+  type SelfDrains,
+} from '@steppe/region/internal';
+import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
 import {
   rpcEndpoint,
   rpcStreamEndpoint,

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import { EngineStateStore, MemoryEngine, NODE_SECRETS } from '@steppe/state';
+import { EngineStateStore, MemoryEngine } from '@steppe/state';
+import { NODE_SECRETS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { RegisteredNodeKeys } from './registered-node-keys.js';
 

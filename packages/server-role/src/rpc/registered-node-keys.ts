@@ -1,5 +1,6 @@
 import type { NodeKeys } from '@steppe/rpc';
-import { NODE_SECRETS, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { NODE_SECRETS } from '@steppe/state/internal';
 import type { ServerStartup } from '../state/server-startup.js';
 
 /** Well below the time limit of a handshake; a rejected node can retry. */

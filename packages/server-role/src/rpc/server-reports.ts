@@ -1,5 +1,5 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
-import type { ServerReport } from '@steppe/region';
+import type { ServerReport } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { ClockOffset } from '@steppe/runtime/internal';

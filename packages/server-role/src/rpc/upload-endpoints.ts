@@ -4,7 +4,7 @@ import { count, fields, request } from '@steppe/domain/schema/internal';
 import { authorizeUploadRead, type UploadContent, type UploadReplica } from '@steppe/region/internal';
 import { defineRpcMethod, defineRpcStream, rpcEndpoint, rpcStreamEndpoint, type RpcContribution } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
-import { awaitIndex } from '@steppe/scheduler';
+import { awaitIndex } from '@steppe/scheduler/internal';
 import type { StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import * as v from 'valibot';

@@ -1,5 +1,5 @@
-import { memberName, type AgentIdentity } from '@steppe/agent-core';
-import { serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
+import type { AgentIdentity } from '@steppe/agent-core';
+import { memberName, serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { clusterTls, createMemberState, type KnownServer, type TunnelTls } from '@steppe/etcd-members';
 import { MemberStateFile } from '@steppe/etcd-members/internal';

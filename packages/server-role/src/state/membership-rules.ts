@@ -1,7 +1,8 @@
 import type { MembershipRules } from '@steppe/etcd-members';
-import { autopilotSettings } from '@steppe/region';
+import { autopilotSettings } from '@steppe/region/internal';
 import type { Startable } from '@steppe/runtime';
-import { JOBS, NODES, type StateStore } from '@steppe/state';
+import { JOBS, type StateStore } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 
 /**
  * Rules for the members of etcd. They are part of the state that the members store, so the storage exists before the rules

@@ -1,5 +1,5 @@
 import type { RequestAdmission } from '@steppe/http/internal';
-import { RPC_HOLD_MS } from '@steppe/region';
+import { RPC_HOLD_MS } from '@steppe/region/internal';
 import type { RpcServerOptions } from '@steppe/rpc';
 import type { Clock, Logger, Phase, Startable, Timer } from '@steppe/runtime';
 import type { StateEngine, StateStore } from '@steppe/state';

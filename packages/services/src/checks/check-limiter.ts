@@ -1,5 +1,5 @@
 import type { AllocHookContext } from '@steppe/client';
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { FairSemaphore } from '@steppe/runtime/internal';
 import { setImmediate as nextTurn } from 'node:timers/promises';

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { AllocationHook, AllocLink, TaskDriver, TaskExit } from '@steppe/client';
 import { SimulatedNode } from '@steppe/client/testing';
-import { ALLOCATION_WIRE, canonicalJob, parseJobHcl, type NodeRegistration } from '@steppe/domain';
+import { canonicalJob, parseJobHcl, type NodeRegistration } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { Deferred, silentLogger, sleep } from '@steppe/runtime';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';

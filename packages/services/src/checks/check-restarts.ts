@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type AllocHookContext, type TaskHookContext } from '@steppe/client';
+import type { AllocHookContext, TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { withCheck } from './failing-check.js';
 import type { WatchedCheck } from './watched-check.js';

@@ -1,4 +1,4 @@
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import type { CheckOutcome } from './check-outcome.js';
 
 /** What the results of a check say about its service. `pending`: there is no result yet. */

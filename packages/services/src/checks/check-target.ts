@@ -1,5 +1,6 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
+import type { NodeRegistration } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import type { OfferedService } from '../registration/offered-service.js';
 import { serviceAddress } from '../registration/service-address.js';
 

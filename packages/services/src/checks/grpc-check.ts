@@ -1,4 +1,4 @@
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { onAbort, sharedLookup } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,6 +1,5 @@
 import { validateHeaderName, validateHeaderValue } from 'node:http';
-import type { ServiceCheck } from '@steppe/domain';
-import { INGRESS_JOB } from '@steppe/domain/internal';
+import { INGRESS_JOB, type ServiceCheck } from '@steppe/domain/internal';
 import { onAbort, sharedLookup } from '@steppe/runtime/internal';
 import { clientTls, withTrustProblems } from '@steppe/runtime/tls/internal';
 import { errorMessage } from '@steppe/values';

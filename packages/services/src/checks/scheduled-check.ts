@@ -1,5 +1,6 @@
 import type { AllocHookContext } from '@steppe/client';
-import type { CheckResult, ServiceCheck } from '@steppe/domain';
+import type { CheckResult } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { isAppService, restartsUnhealthy } from '@steppe/domain/apps/internal';
 import type { Clock, Timer } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';

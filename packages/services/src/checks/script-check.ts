@@ -1,5 +1,5 @@
 import type { TaskHookContext } from '@steppe/client';
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { onAbort } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Readable } from 'node:stream';

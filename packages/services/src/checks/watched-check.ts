@@ -1,4 +1,5 @@
-import type { CheckResult, ServiceCheck } from '@steppe/domain';
+import type { CheckResult } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import type { CheckState } from './check-state.js';
 
 /** A check whose state decides about restarts and about the health of its allocation. */

@@ -1,4 +1,4 @@
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 

@@ -1,5 +1,5 @@
 import { ConsulClient } from '#consul-client';
-import type { ConsulSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 import type { OfferedService } from '../registration/offered-service.js';
 import { ConsulFingerprinter } from './consul-fingerprinter.js';
 import { ConsulRegistry } from './consul-registry.js';

@@ -1,6 +1,6 @@
 import type { ConsulClient } from '#consul-client';
 import type { AllocHookContext } from '@steppe/client';
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { CheckLimiter } from '../checks/check-limiter.js';

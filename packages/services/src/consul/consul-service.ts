@@ -1,4 +1,5 @@
-import type { NodeRegistration, ServiceCheck } from '@steppe/domain';
+import type { NodeRegistration } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { lenient } from '@steppe/domain/decoding/internal';
 import { formatDurationMs, joinHostPort } from '@steppe/values/internal';
 import * as v from 'valibot';

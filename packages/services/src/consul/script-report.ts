@@ -1,6 +1,6 @@
 import type { ConsulClient } from '#consul-client';
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import type { ServiceCheck } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import type { CheckLimiter } from '../checks/check-limiter.js';

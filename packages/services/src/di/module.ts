@@ -1,5 +1,5 @@
 import { AllocationHook, ConsulApi, Fingerprinter, NodeIdentity } from '@steppe/client/di';
-import { consulSettings } from '@steppe/config';
+import { consulSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, many, namedLogger, optional, provide, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';

@@ -1,12 +1,5 @@
-import {
-  HOOK_ORDER,
-  TASK_EVENTS,
-  type AllocationHook,
-  type AllocHookContext,
-  type AttachedHook,
-  type ServicesHealth,
-  type TaskHookContext,
-} from '@steppe/client';
+import type { AllocationHook, AllocHookContext, AttachedHook, ServicesHealth, TaskHookContext } from '@steppe/client';
+import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client/internal';
 import type { AllocReport, TaskState } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';

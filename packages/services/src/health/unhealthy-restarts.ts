@@ -1,4 +1,5 @@
-import { HOOK_ORDER, TASK_EVENTS, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
+import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
+import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client/internal';
 import { restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { isHealthyService } from '@steppe/domain/internal';
 import type { Clock, Timer } from '@steppe/runtime';

@@ -1,5 +1,6 @@
 import type { AllocHookContext, TaskHookContext } from '@steppe/client';
-import { portsOfNetworks, type Service, type ServiceCheck } from '@steppe/domain';
+import type { Service } from '@steppe/domain';
+import { portsOfNetworks, type ServiceCheck } from '@steppe/domain/internal';
 import { serviceAddress, type ServiceAddress, type ServicePlaces } from './service-address.js';
 
 /** A service that an allocation offers now, with all references replaced. */

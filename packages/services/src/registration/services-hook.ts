@@ -1,12 +1,5 @@
-import {
-  HOOK_ORDER,
-  TASK_EVENTS,
-  type AllocationHook,
-  type AllocHookContext,
-  type AttachedHook,
-  type TaskHook,
-  type TaskHookContext,
-} from '@steppe/client';
+import type { AllocationHook, AllocHookContext, AttachedHook, TaskHook, TaskHookContext } from '@steppe/client';
+import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client/internal';
 import type { AllocReport, CheckResult, Service } from '@steppe/domain';
 import { errorMessage } from '@steppe/values';
 import { servicesOfGroup, servicesOfTask, type OfferedService } from './offered-service.js';

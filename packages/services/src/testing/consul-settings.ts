@@ -1,4 +1,5 @@
-import { defaultAgentConfig, withSettings, type ConsulSettings } from '@steppe/config';
+import { defaultAgentConfig, withSettings } from '@steppe/config';
+import type { ConsulSettings } from '@steppe/config/internal';
 
 /** Settings for Consul with all defaults. */
 export function exampleConsulSettings(settings: Partial<ConsulSettings>): ConsulSettings {

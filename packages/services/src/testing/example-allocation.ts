@@ -1,6 +1,5 @@
 import type { AllocHookContext, TaskHookContext, RunningCommand, RunningTask } from '@steppe/client';
 import {
-  ALLOCATION_WIRE,
   canonicalJob,
   parseJobHcl,
   type Allocation,
@@ -8,6 +7,7 @@ import {
   type NodeRegistration,
   type TaskState,
 } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 

@@ -1,4 +1,5 @@
-import { JOB_WIRE, type ServiceCheck } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
+import type { ServiceCheck } from '@steppe/domain/internal';
 
 /** A check with these settings in API format. */
 export function exampleCheck(settings: object): ServiceCheck {

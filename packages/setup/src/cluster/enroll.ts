@@ -1,8 +1,7 @@
 import { createCertificateRequest } from '@steppe/certificates';
 import { formatJoinToken, pinnedCa, regionProof, type JoinTokenParts } from '@steppe/certificates/internal';
-import { secretDigest } from '@steppe/domain';
+import { secretDigest, versionRefusal } from '@steppe/domain/internal';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { versionRefusal } from '@steppe/domain/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
 import { isIP } from 'node:net';

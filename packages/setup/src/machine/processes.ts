@@ -1,4 +1,4 @@
-import { isAlive, processId } from '@steppe/runtime';
+import { isAlive, processId } from '@steppe/runtime/internal';
 import { existsSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
 
 const hasProc = (): boolean => existsSync('/proc/self/stat');

@@ -1,8 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames, caPin, issuerIn, namesIn, regionProof, type AgentRole } from '@steppe/certificates/internal';
-import { secretDigest } from '@steppe/domain';
-import { VERSION_HEADER } from '@steppe/domain/internal';
+import { secretDigest, VERSION_HEADER } from '@steppe/domain/internal';
 import { createTempDirectory, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';
 import { spawn } from 'node:child_process';

@@ -1,6 +1,6 @@
 import { createKey } from '@steppe/certificates';
 import type { JoinTokenParts } from '@steppe/certificates/internal';
-import { privateAddress } from '@steppe/values';
+import { privateAddress } from '@steppe/values/internal';
 import { printable } from '../cluster/agent-api.js';
 import { enroll, type Admission } from '../cluster/enroll.js';
 import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';

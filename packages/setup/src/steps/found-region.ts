@@ -1,5 +1,5 @@
 import { createKey } from '@steppe/certificates';
-import { privateAddress } from '@steppe/values';
+import { privateAddress } from '@steppe/values/internal';
 import { randomUUID } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import type { InitFlags } from '../commands/flags.js';

@@ -2,7 +2,15 @@
  * Shared with Steppe's other packages. Not a public API: it may change in any release.
  * @packageDocumentation
  */
-export { UNREADABLE_POLICY } from '../tables/acl.js';
+export {
+  ACL_BOOTSTRAP,
+  ACL_BOOTSTRAP_KEY,
+  ACL_POLICIES,
+  ACL_ROLES,
+  ACL_TOKENS,
+  ONE_TIME_TOKENS,
+  UNREADABLE_POLICY,
+} from '../tables/acl.js';
 export { ALLOC_TOMBSTONES, tombstoneOrder } from '../tables/alloc-tombstones.js';
 export { FORMER_NODES } from '../tables/former-nodes.js';
 export type { Exposure, NodeEviction } from '../tables/node-evictions.js';
@@ -18,19 +26,27 @@ export { RESTART_SLOTS } from '../tables/restart-slots.js';
 export { protectedSigningKeys } from '../tables/protected-signing-keys.js';
 export { loadSnapshot } from '../snapshot/load-snapshot.js';
 export { mutationBytes } from '../change/commit.js';
-export { listSteps, pageSteps } from '../query/list.js';
+export { creationOrder, listSteps, modificationOrder, pageSteps, writtenIndex } from '../query/list.js';
 export { parseFilter } from '../query/filter-parser.js';
 export type { FilterNode } from '../query/filter-parser.js';
 export type { AuthMethodRow } from '../tables/auth-methods.js';
 export { AUTH_METHODS, BINDING_RULES } from '../tables/auth-methods.js';
 export type { ImportRecord } from '../tables/imports.js';
 export { IMPORT_RECORDS, importKey } from '../tables/imports.js';
-export { SERVICE_EXISTENCE } from '../tables/services.js';
+export { SERVICE_EXISTENCE, SERVICE_INSTANCES, serviceKey, SERVICES } from '../tables/services.js';
 export { checkedJsonCodec } from '../table/checked-json-codec.js';
-export { staticVolumesOf } from '../tables/nodes.js';
+export { NODE_SECRETS, NODES, staticVolumesOf } from '../tables/nodes.js';
 export { orphanedTables } from '../store/orphaned-tables.js';
 export { uploadKey, UPLOADS, type UploadRow } from '../tables/uploads.js';
-export { csiPluginIdsOf } from '../tables/jobs.js';
+export {
+  csiPluginIdsOf,
+  dispatchKey,
+  JOB_SUBMISSIONS,
+  jobKey,
+  jobVersionKey,
+  SCALING_EVENTS,
+  scalingEventsKey,
+} from '../tables/jobs.js';
 export {
   CSI_ATTACHERS,
   CSI_ATTACHMENTS,
@@ -49,3 +65,21 @@ export {
   type StoredCronTask,
   type StoredRelease,
 } from '../tables/apps.js';
+export { EtcdMembership } from '../engine/etcd/etcd-membership.js';
+export type { EtcdMember, EtcdMemberStatus } from '../engine/etcd/etcd-membership.js';
+export { storagePeerNeeded } from '../leadership/storage-peers.js';
+export { imageOf, imagePieces } from '../store/state-image.js';
+export type { ImagePiece } from '../store/state-image.js';
+export { readRow } from '../table/table.js';
+export { ALLOCATIONS } from '../tables/allocations.js';
+export { AUTOPILOT_CONFIGURATION, AUTOPILOT_CONFIGURATION_KEY } from '../tables/autopilot.js';
+export { DEPLOYMENTS } from '../tables/deployments.js';
+export { JOB_CHILDREN, PERIODIC_LAUNCHES } from '../tables/launches.js';
+export type { JobChildrenRow, PeriodicLaunchRow } from '../tables/launches.js';
+export { SCALING_POLICIES } from '../tables/scaling-policies.js';
+export { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '../tables/scheduling.js';
+export type { ServiceRow } from '../tables/services.js';
+export { SIGNING_KEYS } from '../tables/signing-keys.js';
+export { variableKey, VARIABLES } from '../tables/variables.js';
+export type { VariableRow } from '../tables/variables.js';
+export { HOST_VOLUMES, VOLUME_CLAIMS } from '../tables/volumes.js';

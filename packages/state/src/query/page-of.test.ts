@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
-import { NAMESPACES } from '../index.js';
+import { NAMESPACES } from '../tables/scheduling.js';
 import { pageOf } from './list.js';
 
 test.each([

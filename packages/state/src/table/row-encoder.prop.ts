@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { duration, integer, list, object, optional, text, textMap, wireSchema } from '@steppe/domain';
+import { duration, integer, list, object, optional, text } from '@steppe/domain';
+import { textMap, wireSchema } from '@steppe/domain/internal';
 import fc from 'fast-check';
 import { schemaCodec } from './wire-codec.js';
 

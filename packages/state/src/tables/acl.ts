@@ -5,11 +5,11 @@ import {
   encodeAclPolicy,
   encodeAclRole,
   encodeAclToken,
-  secretDigest,
   type AclPolicy,
   type AclRole,
   type AclToken,
 } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';

@@ -1,10 +1,5 @@
-import {
-  isClientTerminal,
-  isServerTerminal,
-  isTerminalAllocation,
-  STORED_ALLOCATION_WIRE,
-  type Allocation,
-} from '@steppe/domain';
+import { STORED_ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import { isClientTerminal, isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import { sharingCodec } from '../table/sharing-codec.js';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';

@@ -1,5 +1,5 @@
-import { integer, JOB_WIRE, list as wireList, text, wireSchema, type WireOf } from '@steppe/domain';
-import { uploadDigestsOf } from '@steppe/domain/internal';
+import { integer, JOB_WIRE, list as wireList, text, type WireOf } from '@steppe/domain';
+import { uploadDigestsOf, wireSchema } from '@steppe/domain/internal';
 import { fields, list, record, type Infer } from '@steppe/domain/schema/internal';
 import { reservedName } from '@steppe/values/internal';
 import * as v from 'valibot';

@@ -1,10 +1,11 @@
-import { text, wireSchema } from '@steppe/domain';
+import { text } from '@steppe/domain';
 import {
   decodeAuthMethod,
   decodeBindingRule,
   decodeBindingRuleChange,
   encodeAuthMethod,
   encodeBindingRule,
+  wireSchema,
   type AuthMethod,
   type BindingRule,
 } from '@steppe/domain/internal';

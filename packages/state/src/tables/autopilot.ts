@@ -1,4 +1,4 @@
-import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain';
+import { AUTOPILOT_CONFIGURATION_WIRE, type AutopilotConfiguration } from '@steppe/domain/internal';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 

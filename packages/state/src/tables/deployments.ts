@@ -1,4 +1,5 @@
-import { isActiveDeployment, STORED_DEPLOYMENT_WIRE, type Deployment } from '@steppe/domain';
+import { STORED_DEPLOYMENT_WIRE, type Deployment } from '@steppe/domain';
+import { isActiveDeployment } from '@steppe/domain/internal';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';

@@ -1,5 +1,5 @@
-import { isTerminalEvaluation, type Evaluation } from '@steppe/domain';
-import { STORED_EVALUATION_WIRE } from '@steppe/domain/internal';
+import type { Evaluation } from '@steppe/domain';
+import { isTerminalEvaluation, STORED_EVALUATION_WIRE } from '@steppe/domain/internal';
 import { defineTable, orderedNumber } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 import { jobKey } from './jobs.js';

@@ -1,4 +1,4 @@
-import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain';
+import { SCALING_WIRE, type ScalingPolicy } from '@steppe/domain/internal';
 import { defineTable } from '../table/table.js';
 import { schemaCodec } from '../table/wire-codec.js';
 

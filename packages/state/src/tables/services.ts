@@ -1,5 +1,4 @@
-import type { StoredService } from '@steppe/domain';
-import { hostsInTags, isRouteTag, isTraefikTag } from '@steppe/domain/internal';
+import { hostsInTags, isRouteTag, isTraefikTag, type StoredService } from '@steppe/domain/internal';
 import { fields, STORED_SERVICE, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';

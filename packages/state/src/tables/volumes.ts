@@ -1,5 +1,5 @@
-import type { StoredVolume, VolumeClaim } from '@steppe/domain';
-import { STORED_VOLUME_CLAIM_WIRE } from '@steppe/domain/internal';
+import type { StoredVolume } from '@steppe/domain';
+import { STORED_VOLUME_CLAIM_WIRE, type VolumeClaim } from '@steppe/domain/internal';
 import { STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable } from '../table/table.js';

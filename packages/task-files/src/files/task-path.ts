@@ -1,5 +1,5 @@
-import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
-import { isPrivateDirReserved, PRIVATE_DIR } from '@steppe/client/internal';
+import type { TaskHookContext } from '@steppe/client';
+import { isPrivateDirReserved, OWN_FOLDER, PRIVATE_DIR } from '@steppe/client/internal';
 import { dirname, isAbsolute, join, normalize, relative, sep } from 'node:path';
 
 /** A file or directory that belongs to a task. */

@@ -1,11 +1,5 @@
-import {
-  HOOK_ORDER,
-  type AllocationHook,
-  type AllocHookContext,
-  type AttachedHook,
-  type TaskHookContext,
-} from '@steppe/client';
-import { taskOwner } from '@steppe/client/files';
+import type { AllocationHook, AllocHookContext, AttachedHook, TaskHookContext } from '@steppe/client';
+import { HOOK_ORDER, taskOwner } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 import { writeTaskFile } from '../files/task-file.js';
 import { taskPath } from '../files/task-path.js';

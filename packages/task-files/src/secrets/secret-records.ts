@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import { openBelow, recordsDirectory, using } from '@steppe/client/files';
 import type { SecretRecord } from '@steppe/extension/internal';
 import { SerialQueue } from '@steppe/runtime/internal';

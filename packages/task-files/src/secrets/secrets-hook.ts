@@ -1,4 +1,5 @@
-import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
+import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
+import { HOOK_ORDER } from '@steppe/client/internal';
 import { FairSemaphore } from '@steppe/runtime/internal';
 import { TaskCaller } from '../calls/task-caller.js';
 import { TaskSecrets, type TaskSecretsDeps } from './task-secrets.js';

@@ -1,11 +1,5 @@
-import {
-  TASK_EVENTS,
-  type AllocHookContext,
-  type TaskHook,
-  type TaskHookContext,
-  type TaskStartContext,
-  type Variables,
-} from '@steppe/client';
+import type { AllocHookContext, TaskHook, TaskHookContext, TaskStartContext, Variables } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { Task } from '@steppe/domain';
 import type { ProvidedSecret, SecretRequest } from '@steppe/extension';
 import type { Clock, Random } from '@steppe/runtime';

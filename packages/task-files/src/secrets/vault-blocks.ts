@@ -1,4 +1,5 @@
-import { hookFailure, TASK_EVENTS, type TaskHookContext, type Variables } from '@steppe/client';
+import { hookFailure, type TaskHookContext, type Variables } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { SecretRequest } from '@steppe/extension';
 import type { SecretStore, StoredSecret, StoreFailure, StoreTask } from '@steppe/extension/internal';
 import { sleep, type Clock, type Timer } from '@steppe/runtime';

@@ -1,14 +1,13 @@
-import {
-  HOOK_ORDER,
-  TASK_EVENTS,
-  type AllocationHook,
-  type AllocHookContext,
-  type AttachedHook,
-  type TaskApi,
-  type TaskHook,
-  type TaskHookContext,
-  type Variables,
+import type {
+  AllocationHook,
+  AllocHookContext,
+  AttachedHook,
+  TaskApi,
+  TaskHook,
+  TaskHookContext,
+  Variables,
 } from '@steppe/client';
+import { HOOK_ORDER, TASK_EVENTS } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 import { ApiSocket, type ApiSocketDeps } from './api-socket.js';
 import { CONNECTION_LIMITS, REQUEST_LIMITS, SocketShares } from './socket-shares.js';

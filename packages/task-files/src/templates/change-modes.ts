@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { Clock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import type { ChangeCauses } from './change-causes.js';

@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type ConsulApi, type TaskApi, type TaskApiReply, type TaskHookContext } from '@steppe/client';
+import type { ConsulApi, TaskApi, TaskApiReply, TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { TemplateSettings } from '@steppe/config';
 import { sleep, type Clock, type Random } from '@steppe/runtime';
 import type { ConsulSource } from './api-source.js';

@@ -1,4 +1,5 @@
-import { hookFailure, TASK_EVENTS, type TaskHookContext, type Variables } from '@steppe/client';
+import { hookFailure, type TaskHookContext, type Variables } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import { parseEnvFile, textFromBytes } from '@steppe/template';
 import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';

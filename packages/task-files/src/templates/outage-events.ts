@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { DataFailure } from './data-failure.js';
 
 /** Tells a running task that the data of its templates cannot be read. */

@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskApiReply, type TaskHookContext } from '@steppe/client';
+import type { TaskApiReply, TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { CatchUp, Staleness, StoredSecret } from '@steppe/extension/internal';
 import { Deferred, sleep, type Clock } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';

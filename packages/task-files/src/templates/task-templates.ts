@@ -1,6 +1,5 @@
 import {
   hookFailure,
-  TASK_EVENTS,
   type AllocHookContext,
   type ConsulApi,
   type CurrentAllocation,
@@ -9,6 +8,7 @@ import {
   type TaskStartContext,
   type Variables,
 } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { TemplateSettings } from '@steppe/config';
 import type { SecretStore } from '@steppe/extension/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';

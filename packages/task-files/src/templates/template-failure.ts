@@ -1,4 +1,5 @@
-import { hookFailure, TASK_EVENTS } from '@steppe/client';
+import { hookFailure } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 import type { TemplateFile } from './template-file.js';
 

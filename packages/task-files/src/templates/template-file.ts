@@ -1,6 +1,6 @@
-import { OWN_FOLDER, type TaskHookContext } from '@steppe/client';
-import { PRIVATE_DIR } from '@steppe/client/internal';
-import { isMountedFile, taskOwner, type FileOwner } from '@steppe/client/files';
+import type { TaskHookContext } from '@steppe/client';
+import { isMountedFile, OWN_FOLDER, PRIVATE_DIR, taskOwner } from '@steppe/client/internal';
+import type { FileOwner } from '@steppe/client/files';
 import type { Template as TemplateBlock } from '@steppe/domain';
 import { join } from 'node:path';
 import { FileTooLarge, readTaskFile, writeTaskFile } from '../files/task-file.js';

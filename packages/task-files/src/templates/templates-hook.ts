@@ -1,5 +1,5 @@
-import { HOOK_ORDER, type AllocationHook, type AllocHookContext, type AttachedHook } from '@steppe/client';
-import { gapsOf, registerGaps, type IsolationGap } from '@steppe/client/internal';
+import type { AllocationHook, AllocHookContext, AttachedHook } from '@steppe/client';
+import { gapsOf, HOOK_ORDER, registerGaps, type IsolationGap } from '@steppe/client/internal';
 import type { SecretProvider, TemplateFunction } from '@steppe/extension';
 import { silentLogger } from '@steppe/runtime';
 import type { SecretPrograms } from '../secret-programs/secret-programs.js';

@@ -1,4 +1,4 @@
-import { MONTHS, WEEKDAYS } from '@steppe/values';
+import { MONTHS, WEEKDAYS } from '@steppe/values/internal';
 import { goFunction } from '../values/go-function.js';
 import { GoInteger, GoObject, type GoFunction, type GoValue } from '../values/go-value.js';
 

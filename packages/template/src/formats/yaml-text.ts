@@ -1,4 +1,5 @@
-import { needsYamlEscapes, quoteYaml, trimSpace, yamlBlock } from '@steppe/values';
+import { quoteYaml, trimSpace, yamlBlock } from '@steppe/values';
+import { needsYamlEscapes } from '@steppe/values/internal';
 import { bytesFromText, hasRawBytes } from '../values/bytes.js';
 import { formatFloat } from '../values/format-float.js';
 import { GoList, GoObject, integerOf, type GoKey, type GoMap, type GoValue } from '../values/go-value.js';

@@ -1,5 +1,5 @@
 import { afterEach, describe, expect, test } from '@jest/globals';
-import type { VaultSettings } from '@steppe/config';
+import type { VaultSettings } from '@steppe/config/internal';
 import { createTempDirectory, eventually, MockServer, SimClock } from '@steppe/testing';
 import { copyFileSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';

@@ -1,5 +1,4 @@
-import type { VaultSettings } from '@steppe/config';
-import { vaultUrl } from '@steppe/config/internal';
+import { vaultUrl, type VaultSettings } from '@steppe/config/internal';
 import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { openHttpRequest, readBody } from '@steppe/runtime/http/internal';

@@ -1,5 +1,5 @@
 import { AllocationHook, Fingerprinter } from '@steppe/client/di';
-import { vaultSettings } from '@steppe/config';
+import { vaultSettings } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, Metrics, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import type { Bind } from 'inversify';

@@ -1,4 +1,5 @@
-import { defaultAgentConfig, type VaultSettings } from '@steppe/config';
+import { defaultAgentConfig } from '@steppe/config';
+import type { VaultSettings } from '@steppe/config/internal';
 
 export function exampleSettings(settings: Partial<VaultSettings> = {}): VaultSettings {
   const [defaults] = defaultAgentConfig().vault;

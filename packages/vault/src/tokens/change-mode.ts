@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import { errorMessage } from '@steppe/values';
 
 const NEW_TOKEN = 'Vault: new Vault token acquired';

@@ -1,5 +1,5 @@
 import type { AllocHookContext, AttachedHook, TaskHookContext } from '@steppe/client';
-import type { VaultSettings } from '@steppe/config';
+import type { VaultSettings } from '@steppe/config/internal';
 import type { VaultApi } from '../connection/vault-api.js';
 import { TaskToken, type TaskTokenDeps } from './task-token.js';
 import { DiskTokenFiles } from './token-files.js';

@@ -1,11 +1,11 @@
 import {
   hookFailure,
-  TASK_EVENTS,
   type TaskHook,
   type TaskHookContext,
   type TaskStartContext,
   type Variables,
 } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { CatchUp } from '@steppe/extension/internal';
 import { raceDeadline, SerialQueue, withSignals } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

@@ -1,14 +1,5 @@
-import {
-  isMountedFile,
-  openBelow,
-  readRegular,
-  recordsDirectory,
-  taskOwner,
-  updateFile,
-  using,
-  type Directory,
-} from '@steppe/client/files';
-import { PRIVATE_DIR } from '@steppe/client/internal';
+import { openBelow, readRegular, recordsDirectory, updateFile, using, type Directory } from '@steppe/client/files';
+import { isMountedFile, PRIVATE_DIR, taskOwner } from '@steppe/client/internal';
 import { lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
 import { createCipheriv, createDecipheriv, randomBytes } from 'node:crypto';

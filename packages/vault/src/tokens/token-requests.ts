@@ -1,5 +1,5 @@
 import type { TaskHookContext } from '@steppe/client';
-import type { VaultSettings } from '@steppe/config';
+import type { VaultSettings } from '@steppe/config/internal';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import * as v from 'valibot';

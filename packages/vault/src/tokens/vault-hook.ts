@@ -1,10 +1,5 @@
-import {
-  HOOK_ORDER,
-  type AllocationHook,
-  type AllocHookContext,
-  type AttachedHook,
-  type TaskHook,
-} from '@steppe/client';
+import type { AllocationHook, AllocHookContext, AttachedHook, TaskHook } from '@steppe/client';
+import { HOOK_ORDER } from '@steppe/client/internal';
 
 const NOT_ENABLED: TaskHook = {
   setUp: () => Promise.reject(new Error('Vault is not enabled on this node; set vault.enabled in its configuration')),

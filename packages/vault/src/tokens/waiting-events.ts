@@ -1,4 +1,5 @@
-import { TASK_EVENTS, type TaskHookContext } from '@steppe/client';
+import type { TaskHookContext } from '@steppe/client';
+import { TASK_EVENTS } from '@steppe/client/internal';
 import type { Clock } from '@steppe/runtime';
 
 type WaitingTask = Pick<TaskHookContext, 'note' | 'state'>;

@@ -1,5 +1,4 @@
-import { execOptions, rawExecOptions } from '@steppe/client';
-import { nodeDriverOptions } from '@steppe/client/internal';
+import { execOptions, nodeDriverOptions, rawExecOptions } from '@steppe/client/internal';
 import { AGENT_SCHEMA } from '../../../../packages/config/src/schema/agent-schema.js';
 import { CLIENT_OPTIONS } from '../../../../packages/config/src/schema/client-options.js';
 import { DRIVER_SETTINGS } from '../../../../packages/config/src/schema/driver-settings.js';

@@ -1,8 +1,7 @@
 // The answer to a claim on a CSI volume is true.
 import { isDeepStrictEqual } from 'node:util';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { ALLOCATIONS, NODES } from '@steppe/state';
-import { CSI_ATTACHMENTS, csiAttachmentKey } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, csiAttachmentKey, NODES } from '@steppe/state/internal';
 import { collide, CSI_LABEL, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import type { Claim } from '../network.js';
 import { allocationsOn, csiVolumeIn, hasEnded, isLive, label } from '../rows.js';

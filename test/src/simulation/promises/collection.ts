@@ -1,15 +1,7 @@
 // Garbage collection deletes only what has ended, after its threshold, and then does delete it.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  JOBS,
-  NODES,
-  VOLUME_CLAIMS,
-  type Mutation,
-  type StateSnapshot,
-} from '@steppe/state';
+import { EVALUATIONS, JOBS, type Mutation, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { isBatch } from '../job-file.js';
 import {
   allocationsOf,

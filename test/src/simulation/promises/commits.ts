@@ -1,7 +1,7 @@
 // Keeps the ledger, and checks the promises that hold after every commit.
 import type { Allocation, Deployment, Evaluation, Job, Node } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOBS, NODES, type Commit, type StateSnapshot } from '@steppe/state';
-import { CSI_ATTACHMENTS, RESTART_SLOTS } from '@steppe/state/internal';
+import { EVALUATIONS, JOBS, type Commit, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_ATTACHMENTS, DEPLOYMENTS, NODES, RESTART_SLOTS } from '@steppe/state/internal';
 import { dueLaunchMs, isBatch } from '../job-file.js';
 import {
   allocationsOf,

@@ -1,7 +1,7 @@
 // At rest, each job has what it asks for, or its health names a true reason why not.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import type { JobHealth } from '@steppe/region/internal';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { behaviorOf, isBatch, isOnEveryNode } from '../job-file.js';
 import {

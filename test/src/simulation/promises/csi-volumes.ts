@@ -1,7 +1,6 @@
 // Promises about CSI volumes, judged by what the nodes and the storage system have.
 import type { Allocation, Node, TaskGroup } from '@steppe/domain';
-import { ALLOCATIONS, NODES } from '@steppe/state';
-import { CSI_ATTACHMENTS, CSI_VOLUMES, type CsiAttachmentRow } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 import type { Mount } from '../csi/model-mounts.js';
 import { collide, CSI_LABEL, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
 import { allocationsOn, configurationOf, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';

@@ -1,7 +1,8 @@
 // A deployment counts truly, ends for a true reason, and reverts to the newest stable version.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { jobVersions } from '@steppe/region';
-import { ALLOCATIONS, DEPLOYMENTS, NODES, type StateSnapshot } from '@steppe/state';
+import { jobVersions } from '@steppe/region/internal';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,

@@ -1,6 +1,6 @@
 // Promises about voluntary changes to allocations that run.
 import type { Allocation, Deployment } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import {
   allocationsOf,
   INGRESS,

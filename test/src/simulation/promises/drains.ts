@@ -1,7 +1,7 @@
 // A drain moves work as fast as its groups allow and no faster, and ends when nothing needs the node any more.
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES, type StateSnapshot } from '@steppe/state';
-import { CSI_ATTACHMENTS, type CsiAttachmentRow } from '@steppe/state/internal';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_ATTACHMENTS, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 import { PLUGIN } from '../csi/volume-uses.js';
 import { MIN_HEALTHY_MS } from '../model-task.js';
 import {

@@ -1,6 +1,7 @@
 // An evaluation has the cause that `eval list` shows, and ends as its result says.
 import type { Allocation, Evaluation } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, NODES, type StateSnapshot } from '@steppe/state';
+import { EVALUATIONS, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOf, groupIn, hasEnded, isActive, jobIn, label } from '../rows.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';

@@ -1,6 +1,6 @@
 // The node with the volume of the ingress keeps its port and its room, whether or not it has an allocation.
 import type { Allocation, Job, TaskGroup } from '@steppe/domain';
-import { HOST_VOLUMES } from '@steppe/state';
+import { HOST_VOLUMES } from '@steppe/state/internal';
 import { INGRESS, jobIn } from '../rows.js';
 import type { View } from './ledger.js';
 

@@ -1,6 +1,6 @@
 // The servers log what has happened, and warn only of real trouble.
 import type { LogFields } from '@steppe/runtime';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { jobIn } from '../rows.js';
 import { STORAGE_FAULT } from '../storage.js';
 import { MINUTE } from '../time.js';

@@ -1,6 +1,6 @@
 // Promises about the status of nodes, and the order and end of drains.
 import type { Allocation, Node } from '@steppe/domain';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { PLUGIN } from '../csi/volume-uses.js';
 import { allocationsOn, deadlineOf, hasEnded, isLive, jobIn, label, mustLeave, unknownSinceMs } from '../rows.js';
 import { REJECTION_TRACKER } from '../server.js';

@@ -1,6 +1,7 @@
 // What an evaluation reports, and leaves for later, agrees with its plan and with the state that it has read.
 import type { Allocation, Evaluation, Job, Plan, TaskGroup } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOf, deploymentOf, groupIn, holdsSlot, isCanary, isLive, jobIn, unknownSinceMs } from '../rows.js';

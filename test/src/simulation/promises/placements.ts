@@ -1,6 +1,7 @@
 // Promises about each new allocation.
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, EVALUATIONS, NODES } from '@steppe/state';
+import { EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, STATIC_PORT } from '../job-file.js';
 import {

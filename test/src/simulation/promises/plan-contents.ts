@@ -1,7 +1,7 @@
 // A plan writes only what has to change, and only to deployments that are under way.
 import { isDeepStrictEqual } from 'node:util';
 import type { Allocation, AllocationStop, Job } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,

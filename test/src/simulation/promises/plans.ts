@@ -2,8 +2,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Allocation, Plan } from '@steppe/domain';
 import type { LogFields } from '@steppe/runtime';
-import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, JOB_VERSIONS, NODES, type StateSnapshot } from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+import { JOB_VERSIONS, type StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_VOLUMES, DEPLOYMENTS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { indexOf } from '../rows.js';
 import { StateWithUnwritten } from '../watched-attempts.js';
 import { checkPlannedDeployment } from './deployments.js';

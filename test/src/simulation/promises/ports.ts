@@ -1,6 +1,7 @@
 // Which port an allocation gets, and on which address.
-import type { Allocation, JobNetwork, Node, TaskGroup } from '@steppe/domain';
-import { NODES } from '@steppe/state';
+import type { Allocation, Node, TaskGroup } from '@steppe/domain';
+import type { JobNetwork } from '@steppe/domain/internal';
+import { NODES } from '@steppe/state/internal';
 import { STATIC_PORT } from '../job-file.js';
 import { IPV4, IPV6 } from '../machine.js';
 import { expectThat } from './ledger.js';

@@ -1,6 +1,6 @@
 // Preemption evicts only where it must, the lowest priorities first, and no more than it needs.
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { CSI_LABEL, PLUGIN } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import { allocationsOn, configurationOf, hasEnded, INGRESS, isLive, label } from '../rows.js';

@@ -1,7 +1,8 @@
 // Nothing waits without a reason. These promises hold whenever the servers have written nothing for some seconds.
 import type { Allocation, Deployment, Node } from '@steppe/domain';
 import { RESTART_NOTICE } from '@steppe/domain/internal';
-import { DEPLOYMENTS, EVALUATIONS, NODES } from '@steppe/state';
+import { EVALUATIONS } from '@steppe/state';
+import { DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { dueLaunchMs, isOnEveryNode } from '../job-file.js';
 import {

@@ -1,7 +1,9 @@
 // What `job status` and `eval status` say about work that waits is true.
-import type { Allocation, AllocMetric, Evaluation, Job, Node } from '@steppe/domain';
-import { groupSummaries } from '@steppe/region';
-import { ALLOCATIONS, EVALUATIONS, NODES, SCALING_POLICIES } from '@steppe/state';
+import type { Allocation, Evaluation, Job, Node } from '@steppe/domain';
+import type { AllocMetric } from '@steppe/domain/internal';
+import { groupSummaries } from '@steppe/region/internal';
+import { EVALUATIONS } from '@steppe/state';
+import { ALLOCATIONS, NODES, SCALING_POLICIES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode, VOLUME } from '../job-file.js';
 import {

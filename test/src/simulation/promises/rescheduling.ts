@@ -1,7 +1,8 @@
 // A failed or disconnected allocation is replaced when its `reschedule` block says so.
 import { isDeepStrictEqual } from 'node:util';
-import type { Allocation, Job, ReschedulePolicy } from '@steppe/domain';
-import { ALLOCATIONS } from '@steppe/state';
+import type { Allocation, Job } from '@steppe/domain';
+import type { ReschedulePolicy } from '@steppe/domain/internal';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import { deploymentOf, groupIn, isActive, isCanary, jobIn, label, unknownSinceMs } from '../rows.js';
 import { HOUR, SECOND } from '../time.js';

@@ -2,8 +2,8 @@
 import type { Job } from '@steppe/domain';
 import { JobHealthCache, type JobHealth } from '@steppe/region/internal';
 import { runSync } from '@steppe/runtime/internal';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, JOB_VERSIONS, NODES } from '@steppe/state';
-import { CSI_ATTACHMENTS, RESTART_SLOTS } from '@steppe/state/internal';
+import { EVALUATIONS, JOB_VERSIONS } from '@steppe/state';
+import { ALLOCATIONS, CSI_ATTACHMENTS, DEPLOYMENTS, NODES, RESTART_SLOTS } from '@steppe/state/internal';
 import { LAUNCH_PERIOD_MS } from '../job-file.js';
 import {
   allocationsOf,

@@ -1,7 +1,7 @@
 // Allocations that restart for a changed secret take turns.
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATIONS, type StateSnapshot } from '@steppe/state';
-import { RESTART_SLOTS } from '@steppe/state/internal';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, RESTART_SLOTS } from '@steppe/state/internal';
 import type { QueuedReply } from '../network.js';
 import { allocationsOf, configurationOf, isLive, jobIn, label } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';

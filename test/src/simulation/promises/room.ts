@@ -1,7 +1,7 @@
 // Where an allocation may run, by the manual's rules.
-import type { Allocation, Constraint, Job, Node, TaskGroup } from '@steppe/domain';
-import { hasDiskPressure } from '@steppe/domain/internal';
-import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state';
+import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
+import { hasDiskPressure, type Constraint } from '@steppe/domain/internal';
+import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { meets } from '../conditions.js';
 import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import { VOLUME } from '../job-file.js';

@@ -1,6 +1,6 @@
 // The scores that `alloc status -verbose` shows follow the manual, and the best node wins.
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { meets } from '../conditions.js';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';

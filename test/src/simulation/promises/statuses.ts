@@ -1,7 +1,8 @@
 // The stored status of an allocation follows its own node, and a plan that comes late does not falsify it.
 import { isDeepStrictEqual } from 'node:util';
 import type { Allocation } from '@steppe/domain';
-import { ALLOCATIONS, NODES, type StateSnapshot } from '@steppe/state';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { isCanary, label } from '../rows.js';
 import { SECOND } from '../time.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';

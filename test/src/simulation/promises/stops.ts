@@ -1,6 +1,6 @@
 // An allocation stops, or changes in place, only for the reason that it shows.
 import type { Allocation, Job, TaskGroup } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,

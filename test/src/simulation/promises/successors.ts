@@ -1,6 +1,7 @@
 // A drain stops an instance of an app only once its successor is healthy, unless there is no room for one.
 import type { Allocation, Node } from '@steppe/domain';
-import { ALLOCATIONS, NODES, type StateSnapshot } from '@steppe/state';
+import type { StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import {
   allocationsOf,
   allocationsOn,

@@ -1,6 +1,6 @@
 // An evaluation leaves work unplaced only if it cannot be placed, and says why.
 import type { Evaluation } from '@steppe/domain';
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isBatch, isOnEveryNode } from '../job-file.js';
 import { allocationsOf, deploymentOf, hasEnded, holdsSlot, isCanary, isHealthy, isRunning } from '../rows.js';

@@ -1,5 +1,5 @@
 // A group that waits for the canaries of another keeps its allocations and their versions until the promotion.
-import { NODES } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { allocationsOf, deploymentOf, groupIn, isRunning, jobIn, label, versionOf, waitsForCanaries } from '../rows.js';
 import { expectThat } from './ledger.js';
 import type { Decision } from './plans.js';

@@ -1,6 +1,6 @@
 // A new allocation has the right name, version and deployment.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
-import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, NODES } from '@steppe/state/internal';
 import { isOnEveryNode } from '../job-file.js';
 import {
   allocationsOf,

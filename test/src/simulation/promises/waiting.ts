@@ -1,17 +1,14 @@
 // A blocked evaluation knows which nodes could help it, runs again only if they may have room, and ends with its cause.
 import type { Evaluation, Job, Node } from '@steppe/domain';
+import { EVALUATIONS, JOBS, type Mutation, type StateSnapshot } from '@steppe/state';
 import {
   ALLOCATIONS,
-  EVALUATIONS,
+  CSI_VOLUMES,
   HOST_VOLUMES,
-  JOBS,
   NODES,
   SCHEDULER_CONFIGURATION,
   VOLUME_CLAIMS,
-  type Mutation,
-  type StateSnapshot,
-} from '@steppe/state';
-import { CSI_VOLUMES } from '@steppe/state/internal';
+} from '@steppe/state/internal';
 import { CSI_LABEL } from '../csi/volume-uses.js';
 import { isOnEveryNode } from '../job-file.js';
 import { hasEnded, INGRESS, isLive, jobIn } from '../rows.js';

@@ -1,5 +1,6 @@
 import type { ClientRuntime, TaskRestart, TaskSignal } from '@steppe/client';
-import { CHECK_RESULT_WIRE, flag, text, wireSchema, type CheckResult } from '@steppe/domain';
+import { CHECK_RESULT_WIRE, flag, text, type CheckResult } from '@steppe/domain';
+import { wireSchema } from '@steppe/domain/internal';
 import { defineRoute, json, jsonBody, type HttpRouteContribution, type PathParameters, type Query } from '@steppe/http';
 import { checkedLater, decodedBody } from '@steppe/http/internal';
 import { FLAG, INTEGER, mapOf, objectOf, TEXT, writtenSparsely } from '@steppe/http/schema';

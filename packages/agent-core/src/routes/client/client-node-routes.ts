@@ -1,5 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
-import { apiError, defineRoute, empty, json, NODE_READ, NODE_WRITE, type HttpRouteContribution } from '@steppe/http';
+import { apiError, defineRoute, empty, json, type HttpRouteContribution } from '@steppe/http';
+import { NODE_READ, NODE_WRITE } from '@steppe/http/internal';
 import { encodeHostUsage, NODE_USAGE, REGION_ACCEPTED } from '../schemas/node-usage.js';
 import { nodeIdentityRoutes } from './node-identity-routes.js';
 import { nodeMetadataRoutes } from './node-metadata-routes.js';

@@ -1,7 +1,7 @@
 import type { ClientRuntime } from '@steppe/client';
 import type { UsageSampler } from '@steppe/client/internal';
-import { apiError, defineRoute, json, NODE_READ, type HttpRouteContribution } from '@steppe/http';
-import { checkedLater } from '@steppe/http/internal';
+import { apiError, defineRoute, json, type HttpRouteContribution } from '@steppe/http';
+import { checkedLater, NODE_READ } from '@steppe/http/internal';
 import { TEXT } from '@steppe/http/schema';
 import { agentError } from '../errors.js';
 import { encodeUsageHistory, USAGE_HISTORY } from '../schemas/usage-history.js';

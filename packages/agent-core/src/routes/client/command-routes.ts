@@ -1,4 +1,4 @@
-import { callerLabel } from '@steppe/acl';
+import { callerLabel } from '@steppe/acl/internal';
 import type { ClientRuntime, HostedTask } from '@steppe/client';
 import type { Task } from '@steppe/domain';
 import {

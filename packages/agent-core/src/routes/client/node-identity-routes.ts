@@ -1,6 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
-import { defineRoute, json, NODE_READ, NODE_WRITE, type AnyHttpRoute } from '@steppe/http';
-import { decodedBody } from '@steppe/http/internal';
+import { defineRoute, json, type AnyHttpRoute } from '@steppe/http';
+import { decodedBody, NODE_READ, NODE_WRITE } from '@steppe/http/internal';
 import { objectOf } from '@steppe/http/schema';
 import { agentError } from '../errors.js';
 import { NODE_IDENTITY, NODE_IDENTITY_RENEWAL } from '../schemas/node-usage.js';

@@ -1,6 +1,6 @@
 import type { ClientRuntime } from '@steppe/client';
-import { apiError, defineRoute, json, NODE_READ, NODE_WRITE, type AnyHttpRoute, type Reply } from '@steppe/http';
-import { decodedBody, decodeJsonObject } from '@steppe/http/internal';
+import { apiError, defineRoute, json, type AnyHttpRoute, type Reply } from '@steppe/http';
+import { decodedBody, decodeJsonObject, NODE_READ, NODE_WRITE } from '@steppe/http/internal';
 import { redactEnvironment } from '../../host/environment-redaction.js';
 import { NODE_METADATA, NODE_METADATA_REQUEST } from '../schemas/node-usage.js';
 import { NODE_ID, parameters, TARGET_NODE, TARGET_NODE_IN_BODY } from './node-target.js';

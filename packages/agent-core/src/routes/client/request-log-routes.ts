@@ -5,11 +5,11 @@ import {
   bytes,
   defineRoute,
   inNamespace,
-  namespaceOf,
   type ApiRequest,
   type HttpRouteContribution,
   type Reply,
 } from '@steppe/http';
+import { namespaceOf } from '@steppe/http/internal';
 import { FLAG, INTEGER, listOf, named, NAMESPACE, objectOf, orNull, TEXT } from '@steppe/http/schema';
 import type { Clock } from '@steppe/runtime';
 import { httpRequest } from '@steppe/runtime/http/internal';

@@ -1,6 +1,6 @@
 import { apiError, type AgentName, type Query } from '@steppe/http';
 import { FLAG, TEXT } from '@steppe/http/schema';
-import { validateServiceName } from '@steppe/log-stream';
+import { validateServiceName } from '@steppe/log-stream/internal';
 import { parseLogLevel, type LogLevel } from '@steppe/runtime';
 import { errorMessage, goQuote, parseGoBool, parseGoDuration } from '@steppe/values';
 import { agentError } from '../errors.js';

@@ -3,3 +3,5 @@
  * @packageDocumentation
  */
 export { createProxyAgent, PROXY_SCHEMES } from '../proxy.js';
+export { connectionOptions } from '../connection-options.js';
+export { NodeTransport } from '../node-transport.js';

@@ -1,4 +1,5 @@
-import { reportIn, type ApiClient, type RequestOptions } from '@steppe/api';
+import type { ApiClient, RequestOptions } from '@steppe/api';
+import { reportIn } from '@steppe/api/internal';
 import type { DiskSpace } from '@steppe/config/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';

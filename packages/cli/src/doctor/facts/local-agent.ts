@@ -1,5 +1,6 @@
 import { ConnectionFailed } from '@steppe/api';
-import { connectionOptions, createClient, NodeTransport, type ConnectionOptions } from '@steppe/api/node';
+import { createClient, type ConnectionOptions } from '@steppe/api/node';
+import { connectionOptions, NodeTransport } from '@steppe/api/node/internal';
 import { fileInEffect } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
 import { UNNAMED_VERSION, VERSION_HEADER } from '@steppe/domain/internal';

@@ -1,6 +1,6 @@
 import { findSecretsOnDisk, listAllocRoots, type IsolationGap } from '@steppe/agent-core/internal';
-import { diskFiles, readSources, type AgentConfig } from '@steppe/config';
-import { readDataDiskSpace, type DiskSpace } from '@steppe/config/internal';
+import { diskFiles, type AgentConfig } from '@steppe/config';
+import { readDataDiskSpace, readSources, type DiskSpace } from '@steppe/config/internal';
 import { requireMounts } from '@steppe/runtime/internal';
 import { findAddressProblem, findUnfinishedCommand, readDeparture } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';

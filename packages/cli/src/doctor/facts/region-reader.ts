@@ -1,5 +1,4 @@
 import {
-  reportIn,
   UnexpectedResponse,
   type AgentMember,
   type ApiClient,
@@ -12,7 +11,7 @@ import {
   type RequestOptions,
   type SchedulerConfiguration,
 } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { reportIn, unlessMissing } from '@steppe/api/internal';
 import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
 import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { connectionOptions } from '@steppe/api/node';
+import { connectionOptions } from '@steppe/api/node/internal';
 import { updateBackupRecord } from '@steppe/apps/internal';
 import { SimClock } from '@steppe/testing';
 import { broken, CRON, denied, Shop } from '../../testing/shop.js';

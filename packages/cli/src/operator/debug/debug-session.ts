@@ -1,4 +1,5 @@
-import { reportIn, type ApiClient, type RequestParameters } from '@steppe/api';
+import type { ApiClient, RequestParameters } from '@steppe/api';
+import { reportIn } from '@steppe/api/internal';
 import { errorMessage } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
 import { readBody } from '../../shared/read-body.js';

@@ -1,4 +1,5 @@
-import { PROCESSES, sleep, type Clock } from '@steppe/runtime';
+import { sleep, type Clock } from '@steppe/runtime';
+import { PROCESSES } from '@steppe/runtime/internal';
 import { existsSync, readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { findChild } from '../supervisor/process-group.js';

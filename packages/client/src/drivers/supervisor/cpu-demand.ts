@@ -1,4 +1,4 @@
-import { PROCESSES, statOf } from '@steppe/runtime';
+import { PROCESSES, statOf } from '@steppe/runtime/internal';
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { CGROUP_ROOT, readCgroupFile, wordsOf } from '../../cgroups/cgroup-files.js';

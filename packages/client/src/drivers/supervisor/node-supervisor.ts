@@ -1,5 +1,5 @@
-import { isSameProcess, processId, sleep, type Clock } from '@steppe/runtime';
-import { killGroup } from '@steppe/runtime/internal';
+import { sleep, type Clock } from '@steppe/runtime';
+import { isSameProcess, killGroup, processId } from '@steppe/runtime/internal';
 import { closeSync, existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';

@@ -1,5 +1,4 @@
-import { PROCESSES } from '@steppe/runtime';
-import { runProgramSync } from '@steppe/runtime/internal';
+import { PROCESSES, runProgramSync } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { closeSync, constants, fchownSync, fstatSync, openSync, readdirSync, rmSync, unlinkSync } from 'node:fs';
 import { join, resolve } from 'node:path';

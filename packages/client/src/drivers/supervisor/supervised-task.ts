@@ -1,5 +1,5 @@
-import { isSameProcess, type Clock, type ProcessId, type Timer } from '@steppe/runtime';
-import { killGroup, raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
+import type { Clock, ProcessId, Timer } from '@steppe/runtime';
+import { isSameProcess, killGroup, raceDeadline, taskProcessTitle } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { constants } from 'node:os';
 import { dirname } from 'node:path';

@@ -1,5 +1,5 @@
-import { jsonLine, jsonLines, makePrivateFolder, sleep, SocketFolder, type Clock } from '@steppe/runtime';
-import { spawnHelper } from '@steppe/runtime/internal';
+import { sleep, type Clock } from '@steppe/runtime';
+import { jsonLine, jsonLines, makePrivateFolder, SocketFolder, spawnHelper } from '@steppe/runtime/internal';
 import { connect, type Socket } from 'node:net';
 import type { TaskExit } from '../task-driver.js';
 import type {

@@ -1,7 +1,7 @@
 // Process that runs the tasks of a node separately from the agent, so that they survive it. Its argument is the directory
 // of its socket.
-import { jsonLine, jsonLines, SystemClock } from '@steppe/runtime';
-import { closeInheritableDescriptors } from '@steppe/runtime/internal';
+import { SystemClock } from '@steppe/runtime';
+import { closeInheritableDescriptors, jsonLine, jsonLines } from '@steppe/runtime/internal';
 import { rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
 import { NodeSupervisor } from './node-supervisor.js';

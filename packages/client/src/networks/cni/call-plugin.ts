@@ -1,6 +1,6 @@
 import { decodeValue, JSON_OBJECT, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { processId, type Clock, type ProcessId } from '@steppe/runtime';
-import { captureProgram, requireMounts, withDeadline } from '@steppe/runtime/internal';
+import type { Clock, ProcessId } from '@steppe/runtime';
+import { captureProgram, processId, requireMounts, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { dirname } from 'node:path';
 import { TOOL_PATH } from '../../host/system-tools.js';

@@ -1,5 +1,6 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
-import { isAlive, silentLogger } from '@steppe/runtime';
+import { silentLogger } from '@steppe/runtime';
+import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory, eventually, SimClock, skipUnless } from '@steppe/testing';
 import { randomUUID } from 'node:crypto';
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';

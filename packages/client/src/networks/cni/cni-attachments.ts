@@ -1,6 +1,6 @@
 import type { AllocatedPort } from '@steppe/domain';
-import { isSameProcess, sleep, type ProcessId } from '@steppe/runtime';
-import { backoffMs, killGroup, retry, SerialQueue } from '@steppe/runtime/internal';
+import { sleep, type ProcessId } from '@steppe/runtime';
+import { backoffMs, isSameProcess, killGroup, retry, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage, goQuote } from '@steppe/values';
 import { GROUP_INTERFACE } from '../../interpolation/port-variables.js';
 import { callPlugin, hasCheck } from './call-plugin.js';

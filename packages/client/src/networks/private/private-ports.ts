@@ -1,5 +1,5 @@
-import { allPortsOf, type AllocatedPort, type AssignedAllocation } from '@steppe/domain';
-import { isIngress, privateLabels } from '@steppe/domain/internal';
+import type { AllocatedPort, AssignedAllocation } from '@steppe/domain';
+import { allPortsOf, isIngress, privateLabels } from '@steppe/domain/internal';
 import { Deferred, type Clock, type Logger } from '@steppe/runtime';
 import { abortable, replaceFile, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';

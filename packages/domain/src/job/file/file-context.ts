@@ -1,5 +1,4 @@
 import {
-  errorAt,
   Evaluator,
   type Budget,
   type Diagnostic,
@@ -8,6 +7,7 @@ import {
   type SourceText,
   type Span,
 } from '@steppe/hcl';
+import { errorAt } from '@steppe/hcl/internal';
 
 /** Shared by everything that reads one job: functions, limits, and the problems found. */
 export class FileContext {

@@ -1,4 +1,5 @@
-import { warningAt, type Diagnostic, type KeptReference, type SourceText } from '@steppe/hcl';
+import type { Diagnostic, KeptReference, SourceText } from '@steppe/hcl';
+import { warningAt } from '@steppe/hcl/internal';
 
 /** First names of references that clients resolve, besides those that start with `NOMAD_`. */
 const KNOWN = new Set(['attr', 'node', 'meta', 'env', 'device']);

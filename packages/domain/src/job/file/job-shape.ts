@@ -1,4 +1,5 @@
-import { BOOL, ofType, TEXT, type AttributeShape, type BlockShape } from '@steppe/hcl';
+import { ofType, TEXT, type AttributeShape, type BlockShape } from '@steppe/hcl';
+import { BOOL } from '@steppe/hcl/internal';
 import type { AnyWireSchema } from '../../wire/wire-schema.js';
 import { AFFINITY_WIRE, CONSTRAINT_WIRE } from '../constraint.js';
 import { JOB_WIRE } from '../job.js';

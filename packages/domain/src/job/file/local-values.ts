@@ -1,14 +1,5 @@
-import {
-  ANY,
-  object,
-  referencesIn,
-  unknown,
-  type Body,
-  type Expression,
-  type Scope,
-  type SourceText,
-  type Value,
-} from '@steppe/hcl';
+import { object, unknown, type Body, type Expression, type Scope, type SourceText, type Value } from '@steppe/hcl';
+import { ANY, referencesIn } from '@steppe/hcl/internal';
 import { rangeOf, type FileContext } from './file-context.js';
 
 interface Definition {

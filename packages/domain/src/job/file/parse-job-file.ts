@@ -2,12 +2,7 @@ import {
   bcryptFunction,
   BlockReader,
   Budget,
-  DiagnosticError,
-  disabledFileFunctions,
   formatDiagnostic,
-  formatRange,
-  hasErrors,
-  headOf,
   object,
   parseBody,
   parseJsonBody,
@@ -21,6 +16,7 @@ import {
   type HclFunction,
   type ParsedBody,
 } from '@steppe/hcl';
+import { DiagnosticError, disabledFileFunctions, formatRange, hasErrors, headOf } from '@steppe/hcl/internal';
 import type { BlockDocument } from './block-documents.js';
 import { FileContext, rangeOf } from './file-context.js';
 import { jobDocumentOfBlock } from './job-document-of-block.js';

@@ -1,10 +1,8 @@
 import {
-  BOOL,
   DURATION,
   integerOfBits,
   listOf,
   mapOf,
-  NUMBER,
   ofType,
   TEXT,
   type AttributeShape,
@@ -12,6 +10,7 @@ import {
   type ContentShape,
   type NestedShape,
 } from '@steppe/hcl';
+import { BOOL, NUMBER } from '@steppe/hcl/internal';
 import type { AnyWireField, AnyWireSchema, WireType } from '../../wire/wire-schema.js';
 
 /** Name of a field in job files: its JSON name in snake case, unless the schema specifies another. */

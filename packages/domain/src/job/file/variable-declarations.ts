@@ -1,17 +1,11 @@
 import {
   BlockReader,
-  ConversionError,
-  convert,
   EXPRESSION,
   ofType,
   parseExpression,
-  referencesIn,
   Scope,
   SourceText,
   TEXT,
-  TypeExpressionError,
-  typeOf,
-  typeOfExpression,
   type BlockContent,
   type BlockShape,
   type Body,
@@ -21,6 +15,14 @@ import {
   type Type,
   type Value,
 } from '@steppe/hcl';
+import {
+  ConversionError,
+  convert,
+  referencesIn,
+  TypeExpressionError,
+  typeOf,
+  typeOfExpression,
+} from '@steppe/hcl/internal';
 import { rangeOf, type FileContext } from './file-context.js';
 import { isJsonSource } from './job-source.js';
 

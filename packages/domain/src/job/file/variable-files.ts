@@ -3,12 +3,12 @@ import {
   parseJsonBody,
   Scope,
   SourceText,
-  typeSpanOf,
   type Block,
   type Diagnostic,
   type SourceRange,
   type Value,
 } from '@steppe/hcl';
+import { typeSpanOf } from '@steppe/hcl/internal';
 import { shorten } from '@steppe/values';
 import { rangeOf, type FileContext } from './file-context.js';
 import { isJsonSource } from './job-source.js';

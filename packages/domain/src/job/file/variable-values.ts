@@ -1,9 +1,5 @@
 import {
-  ConversionError,
-  convert,
-  disabledFileFunctions,
   Evaluator,
-  formatRange,
   object,
   parseExpression,
   Scope,
@@ -14,6 +10,7 @@ import {
   type Type,
   type Value,
 } from '@steppe/hcl';
+import { ConversionError, convert, disabledFileFunctions, formatRange } from '@steppe/hcl/internal';
 import { shorten } from '@steppe/values';
 import { rangeOf, type FileContext } from './file-context.js';
 import type { VariableDeclaration } from './variable-declarations.js';

@@ -1,18 +1,7 @@
-import { isCanarying, type Deployment, type JobKey, type Node } from '@steppe/domain';
-import { parseRollback } from '@steppe/domain/internal';
-import {
-  DEPLOYMENTS,
-  EVALUATIONS,
-  JOB_VERSIONS,
-  jobKey,
-  JOBS,
-  jobVersionKey,
-  NODES,
-  type Commit,
-  type JobRow,
-  type StateReader,
-} from '@steppe/state';
-import { NODE_EVICTIONS, type NodeEviction } from '@steppe/state/internal';
+import type { Deployment, JobKey, Node } from '@steppe/domain';
+import { isCanarying, parseRollback } from '@steppe/domain/internal';
+import { EVALUATIONS, JOB_VERSIONS, JOBS, type Commit, type JobRow, type StateReader } from '@steppe/state';
+import { DEPLOYMENTS, jobKey, jobVersionKey, NODE_EVICTIONS, NODES, type NodeEviction } from '@steppe/state/internal';
 import { MAX_EVENTS_PER_TOPIC, type RecentEvent } from './recent-event.js';
 
 type Outcome = Pick<RecentEvent, 'level' | 'message' | 'timeMs'>;

@@ -2,15 +2,8 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import type { EventSubscriber } from '@steppe/extension';
 import { MetricsRegistry } from '@steppe/runtime';
-import {
-  BUILT_IN_TABLES,
-  EngineStateStore,
-  MemoryEngine,
-  NAMESPACES,
-  NODE_POOLS,
-  saveState,
-  type Commit,
-} from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, saveState, type Commit } from '@steppe/state';
+import { NAMESPACES, NODE_POOLS } from '@steppe/state/internal';
 import { PassThrough, Readable } from 'node:stream';
 import { buffer } from 'node:stream/consumers';
 import { restoreRegion } from '../../backups/restore-region.js';

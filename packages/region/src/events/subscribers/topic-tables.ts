@@ -1,19 +1,16 @@
 import type { RegionTopic } from '@steppe/extension';
+import { EVALUATIONS, JOBS, type StateSnapshot, type Table } from '@steppe/state';
 import {
   ACL_POLICIES,
   ACL_ROLES,
   ACL_TOKENS,
   ALLOCATIONS,
   DEPLOYMENTS,
-  EVALUATIONS,
-  JOBS,
   NODE_POOLS,
   NODES,
   SERVICE_INSTANCES,
   VARIABLES,
-  type StateSnapshot,
-  type Table,
-} from '@steppe/state';
+} from '@steppe/state/internal';
 
 /** The table whose changes cause the events of each topic. */
 export const TOPIC_TABLES: Readonly<Record<RegionTopic, Table>> = {

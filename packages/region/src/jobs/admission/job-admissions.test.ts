@@ -8,8 +8,9 @@ import type {
   JobAdmission,
 } from '@steppe/extension';
 import { Deferred } from '@steppe/runtime';
-import { failedDeployment } from '@steppe/scheduler';
-import { DEPLOYMENTS, JOBS } from '@steppe/state';
+import { failedDeployment } from '@steppe/scheduler/internal';
+import { JOBS } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { jobSpec } from '@steppe/testing';
 import { Deployments } from '../../deployments/deployments.js';
 import { StateBackedDeploymentStore } from '../../deployments/state-backed-deployment-store.js';

@@ -1,5 +1,5 @@
-import { sameSpecification, type Job } from '@steppe/domain';
-import { scalingProblem } from '@steppe/domain/internal';
+import type { Job } from '@steppe/domain';
+import { sameSpecification, scalingProblem } from '@steppe/domain/internal';
 import type { AdmissionReader, AdmissionRequest, JobAdmission } from '@steppe/extension';
 import { failureText } from '@steppe/extension/internal';
 import type { Clock } from '@steppe/runtime';

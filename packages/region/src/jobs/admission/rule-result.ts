@@ -1,5 +1,5 @@
-import { changeProblem, JOB_WIRE, type Job } from '@steppe/domain';
-import { jobSizeProblem } from '@steppe/domain/internal';
+import { JOB_WIRE, type Job } from '@steppe/domain';
+import { changeProblem, jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
 import { encodeJson, errorMessage } from '@steppe/values';
 import { jsonProblem } from '@steppe/values/internal';

@@ -1,4 +1,5 @@
-import { problemText, type Job } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
+import { problemText } from '@steppe/domain/internal';
 import type { AdmissionOperation } from '@steppe/extension';
 import type { StateReader } from '@steppe/state';
 import { regionError } from '../../errors.js';

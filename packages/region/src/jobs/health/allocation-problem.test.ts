@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, type Allocation, type TaskEvent, type TaskState } from '@steppe/domain';
-import { RECOVERY_MS } from '@steppe/domain/internal';
+import type { Allocation, TaskEvent, TaskState } from '@steppe/domain';
+import { ALLOCATION_WIRE, RECOVERY_MS } from '@steppe/domain/internal';
 import { allocationProblem } from './allocation-problem.js';
 
 const NOW_MS = 10_000_000;

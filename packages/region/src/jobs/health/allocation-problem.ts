@@ -1,5 +1,5 @@
-import { isTerminalAllocation, type Allocation } from '@steppe/domain';
-import { allocationCause, type AllocationCause } from '@steppe/domain/internal';
+import type { Allocation } from '@steppe/domain';
+import { allocationCause, isTerminalAllocation, type AllocationCause } from '@steppe/domain/internal';
 import { conditionOf, type Condition } from './allocation-condition.js';
 
 /** What is wrong with one allocation, or was at its end. */

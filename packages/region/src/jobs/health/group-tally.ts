@@ -1,5 +1,5 @@
-import { isActiveDeployment, isServerTerminal, type Allocation, type Deployment, type Job } from '@steppe/domain';
-import { allocationCause, hasTimedOut } from '@steppe/domain/internal';
+import type { Allocation, Deployment, Job } from '@steppe/domain';
+import { allocationCause, hasTimedOut, isActiveDeployment, isServerTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS, hasOutrunDrain } from '@steppe/scheduler/internal';
 import { conditionOf, type Condition } from './allocation-condition.js';
 

@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import { runSync, type Steps } from '@steppe/runtime/internal';
-import { ALLOCATIONS, imageOf, imagePieces, NAMESPACES } from '@steppe/state';
+import { ALLOCATIONS, imageOf, imagePieces, NAMESPACES } from '@steppe/state/internal';
 import { deleteJob } from '../../scheduling/job-rows.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import { awaitHealth } from './await-health.js';

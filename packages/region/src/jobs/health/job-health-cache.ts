@@ -2,19 +2,8 @@ import type { JobKey } from '@steppe/domain';
 import { isUnheard } from '@steppe/domain/internal';
 import type { Clock, Phase, Startable } from '@steppe/runtime';
 import { ClockWatch, eachInSteps, SharedSteps, type Steps } from '@steppe/runtime/internal';
-import {
-  ALLOCATIONS,
-  DEPLOYMENTS,
-  EVALUATIONS,
-  jobKey,
-  JOBS,
-  NAMESPACES,
-  NODES,
-  PERIODIC_LAUNCHES,
-  type Commit,
-  type StateSnapshot,
-  type StateStore,
-} from '@steppe/state';
+import { EVALUATIONS, JOBS, type Commit, type StateSnapshot, type StateStore } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS, jobKey, NAMESPACES, NODES, PERIODIC_LAUNCHES } from '@steppe/state/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { parentKeyOf } from '../../launches/parent-key.js';
 import { jobOfRow } from '../../scheduling/job-rows.js';

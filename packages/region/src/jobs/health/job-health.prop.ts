@@ -1,7 +1,5 @@
 import { describe, expect, test } from '@jest/globals';
 import {
-  ALLOC_METRIC_WIRE,
-  DEPLOYMENT_WIRE,
   JOB_WIRE,
   TASK_EVENT_WIRE,
   TASK_STATE_WIRE,
@@ -11,7 +9,7 @@ import {
   type Job,
   type TaskEvent,
 } from '@steppe/domain';
-import { checkDetails } from '@steppe/domain/internal';
+import { ALLOC_METRIC_WIRE, checkDetails, DEPLOYMENT_WIRE } from '@steppe/domain/internal';
 import { runSync } from '@steppe/runtime/internal';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../../testing/job-rows-of.js';

@@ -1,12 +1,5 @@
-import {
-  isActiveDeployment,
-  isCanarying,
-  type Allocation,
-  type Deployment,
-  type Evaluation,
-  type Job,
-} from '@steppe/domain';
-import { parseRollback } from '@steppe/domain/internal';
+import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
+import { isActiveDeployment, isCanarying, parseRollback } from '@steppe/domain/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { described, desiredOf, groupProblem, releaseFailure, type GroupFacts } from './group-health.js';
 import { GroupTally, isOnEveryNode, newer } from './group-tally.js';

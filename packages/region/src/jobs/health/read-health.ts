@@ -1,9 +1,10 @@
-import { isLaunchedOnly, nextLaunch, type Job } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
+import { isLaunchedOnly, isUnheard, nextLaunch } from '@steppe/domain/internal';
 import { isAppPart } from '@steppe/domain/apps/internal';
-import { isUnheard } from '@steppe/domain/internal';
 import { isAhead, type Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
-import { NODES, type JobRow, type StateReader } from '@steppe/state';
+import type { JobRow, StateReader } from '@steppe/state';
+import { NODES } from '@steppe/state/internal';
 import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
 import { childCounts, childrenOf } from '../../launches/job-children.js';
 import { pendingLaunchMs } from '../../launches/launch-times.js';

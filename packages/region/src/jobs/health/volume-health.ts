@@ -1,6 +1,7 @@
 import type { Job } from '@steppe/domain';
 import { MAX_EXPLAINED_GROUPS } from '@steppe/scheduler/internal';
-import { ALLOCATIONS, DEPLOYMENTS, EVALUATIONS, type StateReader } from '@steppe/state';
+import { EVALUATIONS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { absentVolume } from '../../volumes/absent-volumes.js';
 import { describeLocation } from '../../volumes/volume-locations.js';
 import { oneLine, quoted, type JobHealth } from './health.js';

@@ -1,8 +1,6 @@
 import {
-  jobDiffSteps,
   newEvaluation,
   type Allocation,
-  type DesiredUpdates,
   type Evaluation,
   type FieldDiff,
   type Job,
@@ -10,17 +8,12 @@ import {
   type TaskDiff,
   type TaskGroupDiff,
 } from '@steppe/domain';
+import { jobDiffSteps, type DesiredUpdates } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock, type Random } from '@steppe/runtime';
-import {
-  desiredUpdates,
-  type DraftPlan,
-  type Planner,
-  type PlanOutcome,
-  type SchedulerContribution,
-  type SchedulingState,
-} from '@steppe/scheduler';
-import { missingNodes } from '@steppe/scheduler/internal';
-import { ALLOCATIONS, type StateReader, type StateStore } from '@steppe/state';
+import type { DraftPlan, Planner, PlanOutcome, SchedulerContribution, SchedulingState } from '@steppe/scheduler';
+import { desiredUpdates, missingNodes } from '@steppe/scheduler/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { holdWarnings } from '../../import/job-holds.js';
 import { encodeNextLaunch } from '../../launches/launch-times.js';
 import { readJob } from '../../scheduling/job-rows.js';

@@ -1,7 +1,7 @@
 import type { Node } from '@steppe/domain';
 import { isAhead } from '@steppe/runtime/internal';
-import { NODE_SECRETS, NODES, type StateReader, type StateTransaction } from '@steppe/state';
-import { FORMER_NODES, staticVolumesOf } from '@steppe/state/internal';
+import type { StateReader, StateTransaction } from '@steppe/state';
+import { FORMER_NODES, NODE_SECRETS, NODES, staticVolumesOf } from '@steppe/state/internal';
 import { returnsEligible } from '../departed-nodes.js';
 
 /** How long a collected node may return. No token or identity counts for longer, so purges can then be forgotten too. */

@@ -1,4 +1,4 @@
-import { DEFAULT_NODE_POOL } from '@steppe/domain';
+import { DEFAULT_NODE_POOL } from '@steppe/domain/internal';
 import { Secret } from '@steppe/values';
 import { FORMER_NODE_RETENTION_MS } from './former-nodes.js';
 import type { NodeJwts } from './node-jwts.js';

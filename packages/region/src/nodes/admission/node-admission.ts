@@ -1,5 +1,5 @@
-import { secretDigest, type HeartbeatReply, type Node, type NodeRegistration } from '@steppe/domain';
-import type { HeldIdentity, MachineClaim, NodeIntroduction } from '@steppe/domain/internal';
+import type { HeartbeatReply, Node, NodeRegistration } from '@steppe/domain';
+import { secretDigest, type HeldIdentity, type MachineClaim, type NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';

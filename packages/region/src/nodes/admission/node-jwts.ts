@@ -1,7 +1,9 @@
-import { API_AUDIENCE, type Node } from '@steppe/domain';
+import type { Node } from '@steppe/domain';
+import { API_AUDIENCE } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { Clock, Random } from '@steppe/runtime';
-import { SIGNING_KEYS, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { SIGNING_KEYS } from '@steppe/state/internal';
 import { decodeProtectedHeader, errors, jwtVerify, SignJWT, type JWTPayload } from 'jose';
 import { requireKey } from '../../workload/active-key.js';
 import { privateKeyOf, publicKeyOf } from '../../workload/imported-keys.js';

@@ -1,5 +1,5 @@
-import { NODE_SECRETS, type StateReader, type StateStore } from '@steppe/state';
-import { NODE_EVICTIONS } from '@steppe/state/internal';
+import type { StateReader, StateStore } from '@steppe/state';
+import { NODE_EVICTIONS, NODE_SECRETS } from '@steppe/state/internal';
 import { createHash, X509Certificate } from 'node:crypto';
 
 /** Stands for the key of a server, which no eviction revokes, because that could cost the quorum. */

@@ -1,6 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import { STORED_ALLOCATION_WIRE } from '@steppe/domain';
-import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state';
+import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state/internal';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import { exposuresOf } from './exposures.js';
 

@@ -1,16 +1,20 @@
-import { compileAcl, parsePolicy, policiesOfWorkload, type Acl, type WorkloadIdentity } from '@steppe/acl';
-import { API_AUDIENCE, identitiesOf, type AclPolicy, type Task } from '@steppe/domain';
-import { DEFAULT_VAULT_IDENTITY, EXPOSURE_KINDS } from '@steppe/domain/internal';
+import { compileAcl, parsePolicy, type Acl, type WorkloadIdentity } from '@steppe/acl';
+import { policiesOfWorkload } from '@steppe/acl/internal';
+import type { AclPolicy, Task } from '@steppe/domain';
+import { API_AUDIENCE, DEFAULT_VAULT_IDENTITY, EXPOSURE_KINDS, identitiesOf } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
 import {
   ACL_POLICIES,
   ALLOCATIONS,
+  CSI_VOLUMES,
+  csiVolumeKey,
   HOST_VOLUMES,
   NODES,
   variableKey,
   VARIABLES,
-  type StateReader,
-} from '@steppe/state';
-import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow, type Exposure } from '@steppe/state/internal';
+  type CsiVolumeRow,
+  type Exposure,
+} from '@steppe/state/internal';
 import { compareBytes } from '@steppe/values';
 import { jobOfAllocation, jobVersion, readJob } from '../../scheduling/job-rows.js';
 

@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { decodeAclPolicy } from '@steppe/domain';
-import { ACL_POLICIES, VARIABLES } from '@steppe/state';
+import { ACL_POLICIES, VARIABLES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import { RegionFixture } from '../../testing/region-fixture.js';
 import { isEvicted, recordCertificateKey, SERVER_CERTIFICATE } from './certificate-keys.js';

@@ -1,19 +1,15 @@
-import { isClientTerminal, type Evaluation, type Node } from '@steppe/domain';
+import type { Evaluation, Node } from '@steppe/domain';
+import { isClientTerminal } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
+import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
-  jobKey,
-  NODE_SECRETS,
-  NODES,
-  type Indexed,
-  type StateReader,
-  type StateStore,
-  type StateTransaction,
-} from '@steppe/state';
-import {
   FORMER_NODES,
+  jobKey,
   JOIN_TOKENS,
   NODE_EVICTIONS,
+  NODE_SECRETS,
+  NODES,
   type Exposure,
   type JoinToken,
   type NodeEviction,

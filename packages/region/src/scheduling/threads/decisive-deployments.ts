@@ -1,5 +1,6 @@
 import type { Allocation, Deployment, Job, JobKey } from '@steppe/domain';
-import { DEPLOYMENTS, type StateReader } from '@steppe/state';
+import type { StateReader } from '@steppe/state';
+import { DEPLOYMENTS } from '@steppe/state/internal';
 import { activeDeployments, newestDeployments } from '../job-activity.js';
 
 /**

@@ -1,6 +1,7 @@
 import type { Allocation, JobKey } from '@steppe/domain';
 import { sleep, type Clock } from '@steppe/runtime';
-import { EVALUATIONS, JOB_VERSIONS, jobKey, type StateReader } from '@steppe/state';
+import { EVALUATIONS, JOB_VERSIONS, type StateReader } from '@steppe/state';
+import { jobKey } from '@steppe/state/internal';
 import { LRUCache } from '@steppe/values/internal';
 import { allocationsOfJob, jobVersion } from '../job-rows.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';

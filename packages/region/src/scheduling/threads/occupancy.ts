@@ -1,4 +1,5 @@
-import type { AllocatedResources, Job } from '@steppe/domain';
+import type { Job } from '@steppe/domain';
+import type { AllocatedResources } from '@steppe/domain/internal';
 import { csiVolumeKey } from '@steppe/state/internal';
 import { InternedJson, type Interned } from './interned-json.js';
 import { versionKey, type OccupancyChange, type Occupant, type SentOccupant } from './occupants.js';

@@ -1,11 +1,7 @@
-import {
-  isClientTerminal,
-  type AllocatedPort,
-  type AllocatedResources,
-  type Allocation,
-  type Job,
-} from '@steppe/domain';
-import { ALLOCATIONS, type StateReader } from '@steppe/state';
+import type { AllocatedPort, Allocation, Job } from '@steppe/domain';
+import { isClientTerminal, type AllocatedResources } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { jobVersion, readJob } from '../job-rows.js';
 
 type VersionOf = Pick<Allocation, 'namespace' | 'jobId' | 'jobModifyIndex'>;

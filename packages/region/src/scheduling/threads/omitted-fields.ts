@@ -1,5 +1,6 @@
 // What is left out on the way to a scheduler thread, and how it is put back.
-import { ALLOC_METRIC_WIRE, type Allocation, type Evaluation, type PlanResult } from '@steppe/domain';
+import type { Allocation, Evaluation, PlanResult } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE } from '@steppe/domain/internal';
 import type { DraftPlan } from '@steppe/scheduler';
 import { hasOutrunDrain } from '@steppe/scheduler/internal';
 

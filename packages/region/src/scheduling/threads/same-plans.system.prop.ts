@@ -1,13 +1,6 @@
 import { expect, test } from '@jest/globals';
-import {
-  DEFAULT_SCHEDULER_CONFIGURATION,
-  EVALUATION_WIRE,
-  TASK_STATE_WIRE,
-  type Allocation,
-  type Evaluation,
-  type Job,
-  type Node,
-} from '@steppe/domain';
+import { TASK_STATE_WIRE, type Allocation, type Evaluation, type Job, type Node } from '@steppe/domain';
+import { DEFAULT_SCHEDULER_CONFIGURATION, EVALUATION_WIRE } from '@steppe/domain/internal';
 import { SeededRandom, SimClock } from '@steppe/runtime/simulation';
 import {
   builtInScheduler,
@@ -16,7 +9,7 @@ import {
   type Planner,
   type SchedulerContribution,
 } from '@steppe/scheduler';
-import { ALLOCATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state';
+import { ALLOCATIONS, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { NODE_SECRET, RegionFixture } from '../../testing/region-fixture.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';

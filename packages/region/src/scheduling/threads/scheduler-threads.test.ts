@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, expect, test } from '@jest/globals';
-import { ALLOC_METRIC_WIRE, ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
-import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state';
+import type { Allocation } from '@steppe/domain';
+import { ALLOC_METRIC_WIRE, ALLOCATION_WIRE } from '@steppe/domain/internal';
+import { ACL_POLICIES, ALLOCATIONS } from '@steppe/state/internal';
 import { InProcessThread } from '../../testing/in-process-thread.js';
 import { RegionFixture } from '../../testing/region-fixture.js';
 

@@ -10,7 +10,8 @@ import {
 } from '@steppe/runtime';
 import { backoffMs } from '@steppe/runtime/internal';
 import type { EvalSource, Planner, SchedulerContribution } from '@steppe/scheduler';
-import { ALLOCATIONS, NODES, type StateStore } from '@steppe/state';
+import type { StateStore } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { ThreadLink } from './thread-link.js';
 import type { SchedulerThreadPort, ThreadRules } from './thread-messages.js';
 

@@ -1,4 +1,5 @@
-import { HOST_VOLUMES, NODES, SCHEDULER_CONFIGURATION, VOLUME_CLAIMS, type Commit, type Table } from '@steppe/state';
+import type { Commit, Table } from '@steppe/state';
+import { HOST_VOLUMES, NODES, SCHEDULER_CONFIGURATION, VOLUME_CLAIMS } from '@steppe/state/internal';
 
 /** The tables that a scheduler thread copies whole. None of them contains credentials. */
 export const SCHEDULING_TABLES: readonly Table[] = [NODES, HOST_VOLUMES, VOLUME_CLAIMS, SCHEDULER_CONFIGURATION];

@@ -1,7 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
-import { ALLOCATION_WIRE, type Allocation } from '@steppe/domain';
+import type { Allocation } from '@steppe/domain';
+import { ALLOCATION_WIRE } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import { ALLOCATIONS, BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { StateFeed } from './state-feed.js';
 import type { ToThread } from './thread-messages.js';

@@ -1,7 +1,7 @@
 import type { Allocation } from '@steppe/domain';
 import { sleep, type Clock } from '@steppe/runtime';
-import { ALLOCATIONS, imagePieces, type Commit, type StateSnapshot } from '@steppe/state';
-import { CSI_VOLUMES, csiVolumeKey } from '@steppe/state/internal';
+import type { Commit, StateSnapshot } from '@steppe/state';
+import { ALLOCATIONS, CSI_VOLUMES, csiVolumeKey, imagePieces } from '@steppe/state/internal';
 import { csiPlacements } from './csi-placements.js';
 import { addedOccupants, occupancyChange } from './occupants.js';
 import { SCHEDULING_TABLES, schedulingCommit } from './scheduling-tables.js';

@@ -1,7 +1,7 @@
 import type { Allocation, Job } from '@steppe/domain';
 import type { CsiPlacement, SchedulingState } from '@steppe/scheduler';
-import { imageOf, Projection, type ImagePiece } from '@steppe/state';
-import { csiVolumeKey } from '@steppe/state/internal';
+import { Projection } from '@steppe/state';
+import { csiVolumeKey, imageOf, type ImagePiece } from '@steppe/state/internal';
 import { groupOn } from '../ingress-place.js';
 import { SchedulingStateView } from '../scheduling-state-view.js';
 import { Occupancy } from './occupancy.js';
