@@ -14,7 +14,8 @@ import { anyRequest } from './testing/any-request.js';
 
 const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Ping = defineRpcMethod<null, string>('Test.Ping', anyone);
-const Hang = defineRpcMethod<null, null>('Test.Hang', anyone);
+/** Without a schema, its handler starts before the next frame is read. */
+const Hang = defineRpcMethod<null, null>('Test.Hang', { callers: ['server'] });
 const Forever = defineRpcMethod<null, null>('Test.Forever', anyone);
 
 let hanging: AbortSignal[] = [];

@@ -84,7 +84,7 @@ test('an agent does not give its commands to the command line', async () => {
   expect(await steppe([], 'job owners')).toEqual({ code: 1, text: expect.stringContaining('unknown command') });
 });
 
-test('an extension cannot break a built-in command', async () => {
+test('core commands do not load extensions', async () => {
   const fatal = file('fatal.mjs', 'process.exit(9);');
   expect(await steppe([fatal], 'job status')).toEqual({ code: 0, text: expect.stringContaining('mail') });
 });

@@ -39,7 +39,8 @@ function valueOf(field: Field): string {
 function keysIn(schema: Block): readonly Omit<SchemaKey, 'path'>[] {
   return Object.entries(schema).flatMap(([name, field]) => {
     const inner = 'block' in field ? field.block : field.kind === 'free' ? field.contents : undefined;
-    if (inner === undefined) return [{ key: name, text: `${name} = ${valueOf(field)}` }];
+    // An extension's `strict` has no default, and can only be true.
+    if (inner === undefined) return [{ key: name, text: `${name} = ${name === 'strict' ? true : valueOf(field)}` }];
     const label = field.kind === 'namedBlocks' && field.defaultName === '' ? ' "docker"' : '';
     const required = name === 'extension' ? 'module = "x" ' : '';
     return keysIn(inner).map(({ key, text }) => ({

@@ -2,9 +2,13 @@ import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
 import { BUILT_IN, withoutReservedPrefix, type LoadedTable } from './command-table.js';
 
+/** Teams give these names to commands of their own too, and the built-in command must not run in place of theirs. */
+const OFTEN_COLLIDES =
+  /^(?:app|backups?|connection|deploy|events|extension|ingress|job logs|leave|machine|node evict|notifications|port-forward|tls ca rotate|upgrade|volume (?:deregister|detach|snapshot))(?: |$)/;
+
 /**
- * The commands among which to look for a command line. For a built-in command, extensions are loaded in another process, which
- * only tells whether one has the same name. So they cannot break it.
+ * The commands among which to look for a command line. Core commands load no extensions. The other built-in ones load them in
+ * another process, which only tells whether one has the same name. So no extension can break either kind.
  * @param own - the commands of the program
  */
 export async function loadCommandTable(
@@ -25,5 +29,7 @@ export async function loadCommandTable(
 export const loadsExtensions = (argv: readonly string[], environment: CliIo['environment']): boolean =>
   (environment['STEPPE_EXTENSIONS'] ?? '') !== '' && isOpenName(argv);
 
-const isOpenName = (argv: readonly string[]): boolean =>
-  withoutReservedPrefix(argv) === undefined && argv[0] !== 'agent';
+function isOpenName(argv: readonly string[]): boolean {
+  const builtIn = BUILT_IN.find(argv)?.entry.name;
+  return withoutReservedPrefix(argv) === undefined && (builtIn === undefined || OFTEN_COLLIDES.test(builtIn));
+}

@@ -133,7 +133,6 @@ test.each([
 test.each([
   ['deploy', 'deploy', 'deploy'],
   ['deploy', 'upgrade -check', 'upgrade'],
-  ['job run', 'job run web.hcl', 'job run'],
   ['backup now', 'backup now', 'backup'],
   ['volume snapshot', 'volume snapshot list', 'volume snapshot list'],
 ])('the command "%s" collides, so that `steppe %s` runs neither', async (name, line, builtIn) => {

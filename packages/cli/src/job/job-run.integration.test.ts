@@ -199,7 +199,7 @@ describe('job run', () => {
       HCL,
       'unable to parse var file: http://127.0.0.1/names.hcl: this is a URL, but only files can be read',
     ],
-    [['-'], 'job "x" {\u0000', 'stdin:1,10-11: Invalid character encoding\nline 1, column 10 is a control character'],
+    [['-'], 'job "x" {\u0000', 'line 1, column 10 is a zero byte'],
     [
       ['-'],
       'job "x" {\n  periodc { }\n}',

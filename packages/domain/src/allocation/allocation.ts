@@ -20,7 +20,6 @@ import { ALLOCATED_RESOURCES_WIRE } from './allocated-resources.js';
 import { DNS_WIRE } from '../job/resources.js';
 import { TASK_STATE_WIRE } from './task-state.js';
 
-type DesiredStatus = 'run' | 'stop' | 'evict';
 export type ClientStatus = 'pending' | 'running' | 'complete' | 'failed' | 'lost' | 'unknown';
 
 const RESCHEDULE_EVENT_WIRE = wireSchema('RescheduleEvent', {

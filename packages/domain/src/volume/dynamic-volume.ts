@@ -41,6 +41,5 @@ export const DYNAMIC_VOLUME_WIRE = wireSchema('HostVolume', {
 });
 export type DynamicVolume = WireOf<typeof DYNAMIC_VOLUME_WIRE>;
 
-export const VOLUME_STEPS = ['create', 'keep', 'delete'] as const;
 /** The pending operation of a node on a volume. `keep` means that it has been created. */
-type VolumeStep = (typeof VOLUME_STEPS)[number];
+export const VOLUME_STEPS = ['create', 'keep', 'delete'] as const;

@@ -62,7 +62,9 @@ describe('job files are rejected with the recorded errors', () => {
     const [, ...recorded] = (vector.read('error.txt') ?? '').split('\n');
     expect(job).toBeUndefined();
     expect(error).not.toBe('');
-    expect(`${withoutCount(recorded.join('\n'))}\n`).toContain(`${withoutCount(error)}\n`);
+    // Steppe adds the place and the remedy to the error about a file that is not UTF-8.
+    const shared = error.replace(/ If it is text: .*/, '');
+    expect(`${withoutCount(recorded.join('\n'))}\n`).toContain(`${withoutCount(shared)}\n`);
   });
 });
 
