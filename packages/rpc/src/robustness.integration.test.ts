@@ -9,13 +9,13 @@ import { RPC_METRICS } from './metrics.js';
 import { openServingSession } from './session/session-settings.js';
 import { addressOf, SERVER, TestAgents, until } from './testing/test-agents.js';
 import { MAX_MESSAGE_BYTES } from './wire/frame.js';
+import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import { anyRequest } from './testing/any-request.js';
 
 const anyone = { callers: ['server', 'client'], schema: anyRequest } as const;
 const Ping = defineRpcMethod<null, string>('Test.Ping', anyone);
-/** Without a schema, its handler starts before the next frame is read. */
-const Hang = defineRpcMethod<null, null>('Test.Hang', { callers: ['server'] });
+const Hang = defineRpcMethod<null, null>('Test.Hang', anyone);
 const Forever = defineRpcMethod<null, null>('Test.Forever', anyone);
 
 let hanging: AbortSignal[] = [];
@@ -92,9 +92,11 @@ describe('invalid behaviour of peers', () => {
   test('refuses a second request on a stream, and aborts the handler', async () => {
     const server = await agents.server(endpoints);
     const session = await agents.rawSession(server.port);
-    expect(await send(session, '/Test.Hang', Buffer.concat([frame(0, 'null'), frame(0, 'null')]))).toContain(
-      'RPC_MESSAGE_INVALID',
-    );
+    const stream = session.request({ ':method': 'POST', ':path': '/Test.Hang' }).on('error', () => undefined);
+    stream.write(frame(0, 'null'));
+    await until(() => hanging.length === 1);
+    stream.write(frame(0, 'null'));
+    expect(String(await once(stream, 'data'))).toContain('RPC_MESSAGE_INVALID');
     expect(hanging[0]?.aborted).toBe(true);
   });
 

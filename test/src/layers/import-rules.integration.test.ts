@@ -61,7 +61,7 @@ const SAMPLES: readonly Sample[] = [
   ['apps/server/src/*.ts', "import '@steppe/gossip';"],
   ['apps/server/src/*.ts', "import '@steppe/gossip/simulation';"],
   ['apps/server/src/*.ts', "import '@steppe/gossip/deep';", 'has no entry ./deep'],
-  ['apps/server/src/*.ts', "import '@steppe/client/testing';", 'Only tests'],
+  ['apps/server/src/*.ts', "import '@steppe/gossip/testing';", 'Only tests'],
   ['apps/server/src/*.ts', "import '@steppe/testing';", 'Only tests'],
   ['apps/server/src/*.test.ts', "import '@steppe/testing';"],
   ['bench/src/*.ts', "import '@steppe/testing';"],
