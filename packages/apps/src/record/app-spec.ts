@@ -57,7 +57,7 @@ const SETTINGS = v.object({
   checkTimeoutMs: v.optional(v.number()),
   restartUnhealthy: v.optional(v.boolean()),
   privatePort: v.optional(v.boolean()),
-  /** Missing in a stored release that has left the choice to the node. */
+  /** Without it, the node decides. */
   run: v.optional(v.string()),
 });
 
