@@ -11,10 +11,12 @@ async function register(load) {
   return typeof body === 'string' ? body : 'registered';
 }
 const refuse = (message) => () => Promise.reject(new Error(message));
+const methods = Object.getOwnPropertyNames(JobRegistry.prototype).filter((name) => name !== 'constructor');
+const rebound = Object.fromEntries(methods.map((name) => [name, refuse('rebound')]));
 const part = (name) => ({ name, phase: 'work', start() {}, stop() {} });
 
 async function main() {
-  console.log(await register(({ rebind }) => void rebind(JobRegistry).toConstantValue({ register: refuse('rebound') })));
+  console.log(await register(({ rebind }) => void rebind(JobRegistry).toConstantValue(rebound)));
   console.log(await register(({ onActivation }) =>
     onActivation(JobRegistry, (_, registry) => Object.assign(registry, { register: refuse('activated') }))));
 

@@ -85,7 +85,9 @@ describe('the tarballs of all packages, installed with npm', () => {
         `test.each(${JSON.stringify(names)})('%s', (name) => {
         const { exports } = require(\`@steppe/\${name}/package.json\`);
         for (const entry of Object.keys(exports).filter((name) => !name.startsWith('./programs/'))) {
-          expect(Object.keys(require(\`@steppe/\${name}\${entry.slice(1)}\`))).not.toEqual([]);
+          // The main entry of that package has only types.
+          const isEmpty = name === 'services' && entry === '.';
+          expect(Object.keys(require(\`@steppe/\${name}\${entry.slice(1)}\`)).length === 0).toBe(isEmpty);
         }
       });`,
       );
