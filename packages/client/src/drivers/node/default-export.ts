@@ -14,7 +14,9 @@ export interface App {
 }
 
 const IDLE_CHECK_MS = 50;
-const STOP_SIGNALS: readonly NodeJS.Signals[] = isMainThread ? ['SIGINT', 'SIGTERM'] : ['SIGINT', 'SIGTERM', 'SIGQUIT'];
+export const STOP_SIGNALS: readonly NodeJS.Signals[] = isMainThread
+  ? ['SIGINT', 'SIGTERM']
+  : ['SIGINT', 'SIGTERM', 'SIGQUIT'];
 
 const openServers = new Set<Server>();
 let hasListened = false;

@@ -4,7 +4,7 @@ export const RUN_MODES = ['program', 'function'] as const;
 
 /** Parameters of a `node` driver task. */
 export interface ModuleTask {
-  /** Without it, the driver calls only a function with one parameter whose module does nothing by itself. */
+  /** Without it, the driver calls a default function only if the program has ended without calling it. */
   readonly run?: (typeof RUN_MODES)[number] | undefined;
   /** Absolute path of the main module, as the task sees it. */
   readonly module: string;

@@ -134,6 +134,12 @@ const PROGRAMS = Object.entries({
   'request-handler.cjs': `module.exports = (_, response) => response.end(); require('http').createServer(module.exports).${LISTEN};`,
   'factory.cjs': `module.exports = (options) => require('http').createServer();
     if (require.main === module) setTimeout(() => module.exports({}).${LISTEN}, 50);`,
+  'calls-itself.mjs': `export default ${TASK} await main({});`,
+  'calls-if-main.cjs': `function main(_) { console.error('ran'); } module.exports = main; if (require.main === module) main();`,
+  'calls-later.mjs': `import { pbkdf2 } from 'node:crypto'; export default ${TASK} pbkdf2('a', 'b', 1e5, 8, 'sha1', main);`,
+  'calls-and-exits.cjs': `module.exports = main; ${MAIN} setTimeout(() => main().then(() => process.exit(0)), 20);`,
+  'calls-and-waits.cjs': `module.exports = function main() { ${WAIT} }; module.exports();`,
+  'stopped-before-a-call.mjs': `export default ${TASK} ${WAIT} process.on('SIGTERM', () => clearInterval(timer));`,
   'exits-while-loading.mjs': `export default ${MAIN} await main(); process.exit(0);`,
   'app-listens.mjs': `${APP} app.${LISTEN}; export default app;`,
   'app-listens-later.mjs': `${APP} setTimeout(() => app.${LISTEN}, 50); export default app;`,
@@ -167,28 +173,25 @@ const FUNCTIONS = Object.entries({
   'detected.js': `export default ${TASK}`,
   'plain.cjs': `module.exports = ${TASK}`,
   'compiled.cjs': `${COMPILED} exports.default = main; ${TASK}`,
+  'no-parameter.mjs': `export default ${MAIN}`,
+  'after-a-timer.mjs': `export default ${TASK} setTimeout(() => {}, 20);`,
   'local-run.mjs': `export default ${TASK} if (process.env.LOCAL) await main({ args: [] });`,
 });
 
 /** Modules that need `run`, each with the reason that the event gives, and with its output. */
 const UNCLEAR = [
-  ['no-parameter.mjs', `export default ${MAIN}`, 'exactly one parameter', ''],
-  ['two-parameters.cjs', 'module.exports = (left, right) => console.log("ran");', 'exactly one parameter', ''],
-  ['calls-itself.mjs', `export default ${TASK} await main({});`, 'has printed something', 'ran\n'],
-  ['guarded.cjs', `module.exports = ${TASK}; if (require.main === module) module.exports();`, 'has printed', 'ran\n'],
-  ['calls-later.mjs', `export default ${TASK} setTimeout(main, 1000);`, 'has started a timer', 'ran\n'],
-  ['exits.mjs', `export default ${TASK} setTimeout(process.exit, 1000);`, 'has started a timer', ''],
+  ['two-parameters.cjs', 'module.exports = (left, right) => console.log("ran");', 'several parameters', ''],
+  ['exits.mjs', `export default ${TASK} setTimeout(process.exit, 1000);`, 'has ended the process', ''],
   [
-    'writes.mjs',
-    `import { appendFileSync } from 'node:fs';
-    export default function main(_) { appendFileSync(import.meta.filename + '.runs', '.'); } main();`,
-    'has changed a file',
-    '',
+    'guarded.cjs',
+    `${MAIN} module.exports = () => main(); if (require.main === module) main();`,
+    'main module',
+    'ran\n',
   ],
   [
-    'spawns.cjs',
-    `const { execFileSync } = require('child_process'); (module.exports = (_) => execFileSync('/bin/true'))();`,
-    'has started a program',
+    'closure.mjs',
+    `${MAIN} const wrap = (work) => () => work(); wrap(() => 1)(); export default wrap(main);`,
+    'may have called it',
     '',
   ],
   ['generator.mjs', 'export default function* (context) { console.log("ran"); }', 'is a generator', ''],
@@ -235,7 +238,7 @@ describe.each(['process', 'thread'])('in a %s', (isolation) => {
 
   test.each(UNCLEAR)('%s fails, and its function is not called', async (name, source, reason, stdout) => {
     const task = await startTask(writeProgram(name, source), isolation);
-    expect(await finish(task)).toMatchObject({ exitCode: 1, stdout });
+    expect(await finish(task)).toEqual({ exitCode: 1, stdout, stderr: expect.stringContaining(reason) });
     expect(task.events).toEqual([expect.stringContaining(reason)]);
     expect(task.events?.[0]).toMatch(/run = "function".*run = "program"/);
   });

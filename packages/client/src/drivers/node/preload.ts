@@ -6,6 +6,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { pathToFileURL } from 'node:url';
 import { inspect, types } from 'node:util';
 import { compileFunction } from 'node:vm';
+import { CallObserver } from './call-observer.js';
 import {
   callFunction,
   exitAfterOutput,
@@ -15,6 +16,7 @@ import {
   isServed,
   propertyOf,
   serveApp,
+  STOP_SIGNALS,
   taskPort,
   watchServers,
   type App,
@@ -23,13 +25,15 @@ import {
 import { checkListening } from './listen-check.js';
 import type { PreloadSettings } from './module-task.js';
 import { NOTE_FILES } from './note-files.js';
-import { hasConnected, listPendingWork, watchConnections, watchOwnWork, whenIdle } from './own-work.js';
+import { hasConnected, listPendingWork, watchConnections, whenIdle } from './pending-work.js';
 
 /** How long a busy module has to serve its app, before the driver does. It may first want to connect to a database. */
 const SERVE_AFTER_MS = 10_000;
-/** How long a busy module has to start a server, if the task fails without one. */
+/** How long a busy module has to call its function or start a server, if the task fails otherwise. */
 const FAIL_AFTER_MS = 30_000;
-const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
+const REMEDY =
+  'Set run = "function" to have it called, or run = "program" to leave it to the module. For an app, deploy with -run=function or -run=program';
+const CHECKS_MAIN_MODULE = /require\.main\b|import\.meta\.main\b|process\.argv\[1\]|module\.parent\b/;
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
@@ -84,30 +88,55 @@ async function importAndCall(settings: PreloadSettings, heartbeat: NodeJS.Timeou
 }
 
 async function followMainModule(settings: PreloadSettings, heartbeat: NodeJS.Timeout): Promise<void> {
-  const findOwnWork = settings.run === undefined ? watchOwnWork() : undefined;
+  const observer = settings.run === undefined ? CallObserver.start() : undefined;
   // By the next turn, Node.js has begun to load the main module.
   await nextTurn();
   // Node.js itself reports a main module that is missing or throws.
   const exported = await awaitMainModule(settings.module).catch(() => undefined);
-  const ownWork = findOwnWork?.();
+  const isTask = settings.run === undefined && isFunction(exported) && !isApp(exported);
+  const isDue = isTask && (await isLeftToDriver(exported, settings, () => observer?.hasRun(exported)));
+  observer?.stop();
   if (isApp(exported)) return serveUnlessServed(exported, settings);
-  if (!isFunction(exported) || settings.run === 'program') return undefined;
-  if (ownWork !== undefined) return requireServer(settings, `the module ${ownWork} by itself`);
-  if (exported.length !== 1) return requireServer(settings, 'it does not declare exactly one parameter, the context');
+  if (!isDue) return undefined;
   leaveNote(settings, NOTE_FILES.call, 'The task does not set run, so the node driver calls the default function');
   return call(exported, settings, heartbeat);
 }
 
-/** Only a server shows that a module does its work although its function is not called. Any other module fails. */
-async function requireServer(settings: PreloadSettings, reason: string): Promise<void> {
-  const problem = `The node driver cannot tell whether to call the default function, because ${reason}. ${REMEDY}`;
-  const allowExit = forbidSuccess(settings, problem, hasServer);
-  if (!hasServer()) await whenIdle(FAIL_AFTER_MS);
+/** Whether the program has ended without calling its function. In doubt, the task fails, because a call could be lost or made twice. */
+async function isLeftToDriver(
+  main: TaskFunction,
+  settings: PreloadSettings,
+  hasRun: () => boolean | undefined,
+): Promise<boolean> {
+  const doubt = (reason: string): string =>
+    `The node driver cannot tell whether to call the default function, because ${reason}. ${REMEDY}`;
+  let isStopping = false;
+  // A handler may let the program run out of work, which is no time to start more. Without one, a signal must still end it.
+  for (const signal of STOP_SIGNALS)
+    if (process.listenerCount(signal) > 0) process.prependOnceListener(signal, () => (isStopping = true));
+  const isAtWork = (): boolean => isStopping || hasServer() || hasRun() === true;
+  const allowExit = forbidSuccess(settings, doubt('the module has ended the process without calling it'), isAtWork);
+  const hasEnded = !isAtWork() && (await whenIdle(FAIL_AFTER_MS));
   allowExit();
-  if (!hasServer()) return fail(settings, problem);
-  const text = `The node driver does not call the default function, because the module has started a server. ${REMEDY}`;
-  return leaveNote(settings, NOTE_FILES.call, text);
+  const isCalled = hasRun();
+  if (isCalled === true || isStopping || (hasEnded && Number(process.exitCode ?? 0) !== 0)) return false;
+  if (hasServer()) {
+    const text = `The node driver does not call the default function, because the module has started a server. ${REMEDY}`;
+    leaveNote(settings, NOTE_FILES.call, text);
+    return false;
+  }
+  const reason = [
+    isCalled === undefined && 'the module may have called it',
+    !hasEnded && 'the module is still busy, and may call it later',
+    main.length > 1 && 'it has several parameters',
+    checksMainModule(settings.module) && 'the module checks whether it is the main module',
+  ].find((text) => text !== false);
+  if (reason !== undefined) fail(settings, doubt(reason));
+  return reason === undefined;
 }
+
+const checksMainModule = (module: string): boolean =>
+  CHECKS_MAIN_MODULE.test(readFileSync(createRequire(module).resolve(module), 'utf8'));
 
 async function serveUnlessServed(app: App, settings: PreloadSettings): Promise<void> {
   // The primary process of `cluster` listens on behalf of its workers, which also counts as a server.
@@ -146,28 +175,38 @@ async function call(main: TaskFunction, settings: PreloadSettings, heartbeat: No
 function forbidSuccess(settings: PreloadSettings, problem: string, isExcused?: () => boolean): () => void {
   const onExit = (code: number): void => {
     if (code !== 0 || isExcused?.() === true) return;
-    leaveNote(settings, NOTE_FILES.call, problem);
-    process.exitCode = 1;
+    markFailed(settings, problem);
   };
   process.once('exit', onExit);
   return () => void process.off('exit', onExit);
 }
 
 function fail(settings: PreloadSettings, problem: string): void {
-  leaveNote(settings, NOTE_FILES.call, problem);
   // The program may end by itself before its output has been flushed.
-  process.exitCode = 1;
+  markFailed(settings, problem);
   exitAfterOutput(1);
 }
 
+/** The problem also goes to the log, because reports of failures quote that, and not the events. */
+function markFailed(settings: PreloadSettings, problem: string): void {
+  writeNote(settings, NOTE_FILES.call, problem);
+  process.stderr.write(`${problem}.\n`);
+  process.exitCode = 1;
+}
+
+function leaveNote(settings: PreloadSettings, name: string, text: string): void {
+  if (!writeNote(settings, name, text)) process.stderr.write(`${text}.\n`);
+}
+
 /** Replaces a note of that name which the agent has not read yet. */
-function leaveNote({ root = '.' }: PreloadSettings, name: string, text: string): void {
+function writeNote({ root = '.' }: PreloadSettings, name: string, text: string): boolean {
   try {
     const path = join(root, 'secrets', name);
     rmSync(path, { force: true });
     symlinkSync(text, path);
+    return true;
   } catch {
-    process.stderr.write(`${text}.\n`);
+    return false;
   }
 }
 
