@@ -136,7 +136,9 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
   ];
   const isUnchecked = typeof jobs === 'string' && agents.every(({ config }) => config === undefined);
-  const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : 'No upgrade note applies.';
+  const isPartial = typeof jobs === 'string' || jobs.denied > 0;
+  const finding = `No upgrade note applies${isPartial ? ' to what was checked, but one may apply to jobs that were not' : ''}.`;
+  const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : finding;
   const sections = [
     `Upgrade from ${from ?? 'an unknown version, which -from can name,'} to ${host.version}.\n${scope.join('\n')}\n`,
     ...(problems.length > 0 ? [`Version ${host.version} would not start:\n${problems.join('')}`] : []),
