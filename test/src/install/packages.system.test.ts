@@ -148,9 +148,8 @@ describe('the tarballs of all packages, installed with npm', () => {
 
   test('the packed server knows every class that is a token in the checkout', async () => {
     const checkout = join(root, 'test');
-    const used = Object.keys(
-      JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8')).dependencies as object,
-    ).flatMap((name) => /^@steppe\/(?!testing)(.*)/.exec(name)?.[1] ?? []);
+    const { dependencies } = JSON.parse(readFileSync(join(checkout, 'package.json'), 'utf8'));
+    const used = names.filter((name) => `@steppe/${name}` in dependencies);
     project.write('bound.mjs', BOUND_CLASSES);
     project.write('checkout/bound.mjs', BOUND_CLASSES);
     symlinkSync(join(checkout, 'node_modules'), join(project.directory, 'checkout/node_modules'));
