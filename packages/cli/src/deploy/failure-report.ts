@@ -6,6 +6,9 @@ import { fetchDeploymentFailures, unreadableAllocs } from '../deployment/deploym
 /** The general remedies name settings of a job file, which this command's users do not have. */
 function advise(failures: readonly Failure[], evidence: string): readonly string[] {
   const causes = failures.map(({ cause }) => cause);
+  // The driver says it only in the output of the task. Such an app never listens, so the advice on ports would mislead.
+  if (evidence.includes('cannot tell whether to call the default function'))
+    return ['-run=function has the default function of the app called, and -run=program leaves it to the app.'];
   return [
     causes.some(({ reason }) => reason.includes('connection refused')) &&
       'The app must listen on process.env.PORT, on all addresses and not only on localhost. -port sets a fixed port, and -healthy-deadline allows a slower start. An app without a port is one of "processes", with "web": false, under "steppe" in package.json.',

@@ -207,6 +207,7 @@ test.each([
   ['JavaScript heap out of memory', '-memory raises'],
   ['blocked for longer than config.heartbeat', '-heartbeat lets'],
   ['connection refused', 'must listen on process.env.PORT'],
+  ['cannot tell whether to call the default function', '-run=function has'],
 ])('a failure with %j gets its remedy', async (exitMessage, remedy) => {
   const shop = await Shop.create({ namespace: 'team' });
   Object.assign(shop.node, { rollout: 'failing', exitMessage });

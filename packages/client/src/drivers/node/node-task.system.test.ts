@@ -136,6 +136,7 @@ const PROGRAMS = Object.entries({
     if (require.main === module) setTimeout(() => module.exports({}).${LISTEN}, 50);`,
   'calls-itself.mjs': `export default ${TASK} await main({});`,
   'calls-if-main.cjs': `function main(_) { console.error('ran'); } module.exports = main; if (require.main === module) main();`,
+  'wrapper-if-main.cjs': `${MAIN} module.exports = () => main(); if (require.main === module) main();`,
   'calls-later.mjs': `import { pbkdf2 } from 'node:crypto'; export default ${TASK} pbkdf2('a', 'b', 1e5, 8, 'sha1', main);`,
   'calls-and-exits.cjs': `module.exports = main; ${MAIN} setTimeout(() => main().then(() => process.exit(0)), 20);`,
   'calls-and-waits.cjs': `module.exports = function main() { ${WAIT} }; module.exports();`,
@@ -183,10 +184,10 @@ const UNCLEAR = [
   ['two-parameters.cjs', 'module.exports = (left, right) => console.log("ran");', 'several parameters', ''],
   ['exits.mjs', `export default ${TASK} setTimeout(process.exit, 1000);`, 'has ended the process', ''],
   [
-    'guarded.cjs',
-    `${MAIN} module.exports = () => main(); if (require.main === module) main();`,
-    'main module',
-    'ran\n',
+    'side-server.mjs',
+    `import net from 'node:net'; net.createServer().listen(0).unref(); export default ${TASK}`,
+    'has then ended',
+    '',
   ],
   [
     'closure.mjs',

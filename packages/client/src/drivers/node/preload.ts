@@ -31,8 +31,9 @@ import { hasConnected, listPendingWork, watchConnections, whenIdle } from './pen
 const SERVE_AFTER_MS = 10_000;
 /** How long a busy module has to call its function or start a server, if the task fails otherwise. */
 const FAIL_AFTER_MS = 30_000;
-const REMEDY =
-  'Set run = "function" to have it called, or run = "program" to leave it to the module. For an app, deploy with -run=function or -run=program';
+/** A server that is closed again this soon, or that keeps nothing running, is not the work of its module. */
+const SIDE_SERVER_MS = 1_000;
+const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
 const CHECKS_MAIN_MODULE = /require\.main\b|import\.meta\.main\b|process\.argv\[1\]|module\.parent\b/;
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
@@ -110,33 +111,45 @@ async function isLeftToDriver(
 ): Promise<boolean> {
   const doubt = (reason: string): string =>
     `The node driver cannot tell whether to call the default function, because ${reason}. ${REMEDY}`;
+  const skip = (reason: string): false => {
+    leaveNote(
+      settings,
+      NOTE_FILES.call,
+      `The node driver does not call the default function, because ${reason}. ${REMEDY}`,
+    );
+    return false;
+  };
+  if (hasRun() === true) return false;
+  if (checksMainModule(settings.module)) return skip('the module checks whether it is the main module, which it is');
   let isStopping = false;
   // A handler may let the program run out of work, which is no time to start more. Without one, a signal must still end it.
   for (const signal of STOP_SIGNALS)
     if (process.listenerCount(signal) > 0) process.prependOnceListener(signal, () => (isStopping = true));
   const isAtWork = (): boolean => isStopping || hasServer() || hasRun() === true;
   const allowExit = forbidSuccess(settings, doubt('the module has ended the process without calling it'), isAtWork);
-  const hasEnded = !isAtWork() && (await whenIdle(FAIL_AFTER_MS));
+  const hasEnded = await whenIdle(hasServer() ? SIDE_SERVER_MS : FAIL_AFTER_MS);
   allowExit();
   const isCalled = hasRun();
   if (isCalled === true || isStopping || (hasEnded && Number(process.exitCode ?? 0) !== 0)) return false;
-  if (hasServer()) {
-    const text = `The node driver does not call the default function, because the module has started a server. ${REMEDY}`;
-    leaveNote(settings, NOTE_FILES.call, text);
-    return false;
-  }
+  if (hasServer() && !hasEnded) return skip('the module has started a server');
   const reason = [
     isCalled === undefined && 'the module may have called it',
     !hasEnded && 'the module is still busy, and may call it later',
+    hasServer() && 'the module has started a server, and has then ended',
     main.length > 1 && 'it has several parameters',
-    checksMainModule(settings.module) && 'the module checks whether it is the main module',
   ].find((text) => text !== false);
   if (reason !== undefined) fail(settings, doubt(reason));
   return reason === undefined;
 }
 
-const checksMainModule = (module: string): boolean =>
-  CHECKS_MAIN_MODULE.test(readFileSync(createRequire(module).resolve(module), 'utf8'));
+function checksMainModule(module: string): boolean {
+  try {
+    return CHECKS_MAIN_MODULE.test(readFileSync(createRequire(module).resolve(module), 'utf8'));
+  } catch {
+    // The program may have moved its own file.
+    return false;
+  }
+}
 
 async function serveUnlessServed(app: App, settings: PreloadSettings): Promise<void> {
   // The primary process of `cluster` listens on behalf of its workers, which also counts as a server.
