@@ -20,7 +20,7 @@ export const RUN_NOTE: Note<Job> = {
   version: '0.7.0',
   applies: ({ TaskGroups }) => TaskGroups?.some(({ Tasks }) => Tasks?.some(mayNeedRun)) === true,
   needsAction: true,
-  text: 'A task of the node driver does not set run. If its module exports a default function, it may fail when it next starts on an upgraded node. Before you upgrade nodes, set run = "function" to have the function called, or else run = "program". For an app, deploy with -run=function or -run=program.',
+  text: 'A task of the node driver does not set run. If its module exports a default function, it may fail, or run without a call of that function, when it next starts on an upgraded node. Before you upgrade nodes, set run = "function" to have the function called, or else run = "program". For an app, deploy with -run=function or -run=program.',
 };
 
 export const PROXY_NOTE: Note<Machine> = {

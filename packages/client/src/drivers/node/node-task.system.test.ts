@@ -176,6 +176,9 @@ const FUNCTIONS = Object.entries({
   'compiled.cjs': `${COMPILED} exports.default = main; ${TASK}`,
   'no-parameter.mjs': `export default ${MAIN}`,
   'after-a-timer.mjs': `export default ${TASK} setTimeout(() => {}, 20);`,
+  'commented-check.cjs': `// if (require.main === module) main();\nmodule.exports = ${TASK}`,
+  'check-inside.cjs': 'module.exports = () => console.log(require.main === module && "ran");',
+  'usage.mjs': `const usage = process.argv[1] + ' FILE'; export default ${TASK}`,
   'local-run.mjs': `export default ${TASK} if (process.env.LOCAL) await main({ args: [] });`,
 });
 

@@ -34,7 +34,9 @@ const FAIL_AFTER_MS = 30_000;
 /** A server that is closed again this soon, or that keeps nothing running, is not the work of its module. */
 const SIDE_SERVER_MS = 1_000;
 const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
-const CHECKS_MAIN_MODULE = /require\.main\b|import\.meta\.main\b|process\.argv\[1\]|module\.parent\b/;
+const MAIN_MODULE_CHECK =
+  /require\.main\s*[!=]=|[!=]=\s*require\.main(?![.?\w])|import\.meta\.main\b|[!(]module\.parent(?![.?\w])|process\.argv\[1\][^;\n]{0,40}==|==[^;\n]{0,60}process\.argv\[1\]/;
+const COMMENT = /(?:^|\s)\/[/*].*|^[ \t]*\*.*/gm;
 
 /** Hides the driver's settings and options from the program. The program's own threads get `undefined`. */
 export function takeSettings(): PreloadSettings | undefined {
@@ -120,7 +122,8 @@ async function isLeftToDriver(
     return false;
   };
   if (hasRun() === true) return false;
-  if (checksMainModule(settings.module)) return skip('the module checks whether it is the main module, which it is');
+  if (checksMainModule(settings.module, main))
+    return skip('the module checks whether it is the main module, which it is');
   let isStopping = false;
   // A handler may let the program run out of work, which is no time to start more. Without one, a signal must still end it.
   for (const signal of STOP_SIGNALS)
@@ -142,9 +145,11 @@ async function isLeftToDriver(
   return reason === undefined;
 }
 
-function checksMainModule(module: string): boolean {
+/** A check in a comment or inside of the function starts no work. */
+function checksMainModule(module: string, main: TaskFunction): boolean {
   try {
-    return CHECKS_MAIN_MODULE.test(readFileSync(createRequire(module).resolve(module), 'utf8'));
+    const source = readFileSync(createRequire(module).resolve(module), 'utf8');
+    return MAIN_MODULE_CHECK.test(source.replace(String(main), '').replaceAll(COMMENT, ''));
   } catch {
     // The program may have moved its own file.
     return false;
