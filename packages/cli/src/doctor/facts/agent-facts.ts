@@ -54,9 +54,9 @@ export interface AgentSettings {
   readonly extensions: readonly string[];
   /** Stored data without an extension on this server, such as `table quotas`. */
   readonly orphaned: readonly string[];
-  /** Of its machine. */
+  /** The public addresses of its machine. */
   readonly publicAddresses: readonly string[];
-  /** Those at which it listens on a port that it could close, and has not. */
+  /** The public addresses at which it listens on a port that it could close, and has not. */
   readonly openAddresses: readonly string[];
 }
 
