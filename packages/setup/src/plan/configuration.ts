@@ -11,29 +11,6 @@ const CLOSED_PORTS = `# With close_ports, the agent closes its ports to hosts th
 close_ports = true
 `;
 
-const pluginBlock = (name: string, lines: readonly string[]): string =>
-  `plugin "${name}" {\n  config {\n${lines.map((line) => `    ${line}\n`).join('')}  }\n}\n`;
-
-const OWN_IMAGES = [
-  '# A namespace uses only the images that it has pulled, and loads no archives. List those that you build here.',
-  'shared_images = []',
-];
-
-/** These are stricter than the defaults, which must not break the jobs of existing nodes. */
-const driverBlocks = ({ hasStrictNamespaces }: Settings): readonly string[] => [
-  pluginBlock('node', ["# The other modes run jobs as the agent's user.", 'allowed_isolation = ["sandbox"]']),
-  pluginBlock('exec', ['# "default" also allows user namespaces, io_uring and 32-bit programs.', 'seccomp = "strict"']),
-  ...['docker', 'podman'].map((driver) =>
-    pluginBlock(driver, [
-      '# Jobs can neither join the networks of other allocations, disable seccomp, nor raise their process limit.',
-      'allow_foreign_namespaces = false',
-      'allow_unconfined         = false',
-      'pids_limit               = 4096',
-      ...(hasStrictNamespaces === true ? OWN_IMAGES : []),
-    ]),
-  ),
-];
-
 const quote = (value: string | readonly string[]): string => JSON.stringify(value).replaceAll('","', '", "');
 
 /** The text of an agent's configuration file. @param isFounding - whether this server still has to found its region */
@@ -53,7 +30,6 @@ bind_addr  = ${quote(bind)}
     ...advertiseBlock(settings),
     `ports {\n  http = ${httpPort}\n${serverPorts}}\n`,
     isServer ? serverBlock(settings, layout, isFounding) : clientBlock(settings),
-    ...(isServer ? [] : driverBlocks(settings)),
     ...(settings.dnsNamespaces.length > 0 ? [dnsBlock(settings, layout)] : []),
     tlsBlock(settings, layout),
     `telemetry {\n  prometheus_metrics   = true\n  publish_node_metrics = true\n}\n`,
@@ -100,28 +76,16 @@ ${isSingle ? single : founding}${servers.length > 0 ? joining : ''}
 
   # The cluster key, which encrypts gossip.
   encrypt = ${quote(gossipKey)}
-
-  # With "strict", a new node needs the introduction that \`steppe join\` fetches: a stolen certificate cannot add one.
-  client_introduction {
-    enforcement = ${quote(settings.enforcement)}
-  }
-
-  # Only for a new region. Afterwards, \`steppe operator scheduler set-config\` changes these for all servers.
-  default_scheduler_config {
-    safeguards {
-      hold_csi_volumes  = true
-      keep_mount_flags  = true
-      halt_drains       = true
-      halt_restarts     = true
-      strict_namespaces = true
-    }
-  }
-
+${introductionBlock(settings)}
   state {
 ${state.join('\n')}  }
 }
 `;
 }
+
+/** All servers of a region need the same enforcement, so a joining one copies it if it is not the default. */
+const introductionBlock = ({ enforcement }: Settings): string =>
+  enforcement === 'strict' ? '' : `\n  client_introduction {\n    enforcement = ${quote(enforcement)}\n  }\n`;
 
 function clientBlock({ servers, device, nodePool, nodeClass }: Settings): string {
   const pool = `\n  # From the join token. Another pool needs a new introduction.\n  node_pool = ${quote(nodePool)}\n`;
@@ -130,38 +94,11 @@ function clientBlock({ servers, device, nodePool, nodeClass }: Settings): string
   return `client {
   enabled = true
   servers = ${quote(servers)}
-${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network}
-  # A host volume whose directory is missing waits for it, instead of beginning empty.
-  hold_host_volumes = true
-
-  options {
-    # Ports and services get this agent's address, even if its interface has others.
-    "network.own_address" = "true"
-
-    # Tasks inherit only these variables from the agent.
-    "env.allowlist" = "PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"
-
-    # A task restarts before a secret of its secret blocks expires.
-    "secret.restart_on_expiry" = "true"
-
-    # Secret programs run as the agent. List the variables that jobs may pass to them.
-    "secret_programs.env.allowlist" = ""
-    "secret_programs.check_owner"   = "true"
-  }
-
-  artifact {
-    # Downloads use this machine's credentials only at these hosts.
-    credential_hosts = []
-  }
-}
+${nodePool === 'default' ? '' : pool}${fixedClass}${device === '' ? '' : network}}
 `;
 }
 
-function dnsBlock({ dnsNamespaces, hasStrictNamespaces }: Settings, { role }: Layout): string {
-  const ownNames = `
-  # Those names belong to the first namespace. The others have NAME.service.NAMESPACE.ns.nomad.
-  share_short_names = false
-`;
+function dnsBlock({ dnsNamespaces }: Settings, { role }: Layout): string {
   return role === 'server'
     ? `dns {
   # Every node, and so every task, may look up the services in these. Keep it the same on all servers.
@@ -172,7 +109,7 @@ function dnsBlock({ dnsNamespaces, hasStrictNamespaces }: Settings, { role }: La
   # Tasks resolve NAME.service.nomad. The servers must list each namespace in dns.node_namespaces.
   enabled    = true
   namespaces = ${quote(dnsNamespaces)}
-${hasStrictNamespaces === true ? ownNames : ''}}
+}
 `;
 }
 
@@ -183,11 +120,10 @@ function tlsBlock({ certificateTtl }: Settings, layout: Layout): string {
   certificate_ttl = ${quote(certificateTtl)}
 `;
   return `tls {
-  http                   = true
-  rpc                    = true
-  verify_server_hostname = true
-  ca_file                = ${quote(layout.trustedCas)}
-  key_file               = ${quote(layout.key)}
+  http     = true
+  rpc      = true
+  ca_file  = ${quote(layout.trustedCas)}
+  key_file = ${quote(layout.key)}
 
   # The agent replaces this file when half of the certificate's lifetime has passed.
   cert_file  = ${quote(layout.certificate)}
