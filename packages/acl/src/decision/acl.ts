@@ -15,7 +15,7 @@ export interface WorkloadClaim {
  * only if a rule or the kind of caller allows it.
  *
  * A rule for the exact name decides, even if it grants nothing. Otherwise the matching pattern with the most literal bytes
- * decides; among equals, the last in byte order.
+ * decides; among equals, the last in byte order. In Steppe's own namespaces, a pattern grants only `list-jobs` and `read-job`.
  */
 export interface Acl {
   /** True for management tokens, and for every caller while ACLs are off. */

@@ -1,8 +1,8 @@
-import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
+import { isOwnNamespace, needsExactRule } from '@steppe/domain/internal';
 import type { AclResource } from '../language/resource.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
 import type { Acl, WorkloadClaim } from './acl.js';
-import { isUsable, tableOf, type RuleTable } from './rule-table.js';
+import { isUsable, RuleTable, tableOf } from './rule-table.js';
 
 /** A coarse level; the empty string means none. */
 export type Level = '' | 'list' | 'read' | 'write' | 'deny';
@@ -34,8 +34,6 @@ export interface AclContent {
 
 /** Operations that a workload may perform on the variables of its own job. */
 const IMPLICIT_VARIABLE_ACCESS: ReadonlySet<string> = new Set(['read', 'list']);
-/** All that a pattern grants in the namespace of the backups, which no rule can name. */
-const BACKUPS_ACCESS: ReadonlySet<string> = new Set(['list-jobs', 'read-job']);
 
 export const variableLabel = (namespace: string, path: string): string => `${namespace}\0${path}`;
 
@@ -51,6 +49,8 @@ export class CompiledAcl implements Acl {
   readonly #hasUndeniedPool: boolean;
   /** Sorted for prefix searches. */
   readonly #variableLabels: readonly string[];
+  /** The rules for variables that have the exact name of one of Steppe's own namespaces. */
+  #ownVariables: RuleTable | undefined;
   #resourceTables: WeakMap<AclResource, RuleTable> | undefined;
 
   constructor(content: AclContent) {
@@ -71,8 +71,9 @@ export class CompiledAcl implements Acl {
     if (this.#isOpen) return true;
     // The pattern `*` matches the name `*` too, but its rights are part of the union.
     if (namespace === '*') return this.#anyNamespace.has(operation);
-    if (namespace === BACKUPS_NAMESPACE && !BACKUPS_ACCESS.has(operation)) return false;
-    return this.content.namespaces.allows(namespace, operation);
+    const { namespaces } = this.content;
+    if (needsExactRule(namespace, operation) && namespaces.selectExact(namespace) === undefined) return false;
+    return namespaces.allows(namespace, operation);
   }
 
   allowNamespaceOperationAnyOf(namespace: string, operations: readonly string[]): boolean {
@@ -115,7 +116,12 @@ export class CompiledAcl implements Acl {
     const exact = variables.selectExact(label);
     if (exact !== undefined) return exact.capabilities.has(operation);
     if (claim !== undefined && isOwnVariable(claim, namespace, path)) return IMPLICIT_VARIABLE_ACCESS.has(operation);
-    return namespace !== BACKUPS_NAMESPACE && variables.selectGlob(label)?.capabilities.has(operation) === true;
+    if (variables.selectGlob(label)?.capabilities.has(operation) !== true) return false;
+    if (!isOwnNamespace(namespace)) return true;
+    this.#ownVariables ??= new RuleTable(
+      variables.entries.filter((entry) => isOwnNamespace(entry.label.slice(0, entry.label.indexOf('\0')))),
+    );
+    return this.#ownVariables.allows(label, operation);
   }
 
   allowVariableSearch(namespace: string): boolean {

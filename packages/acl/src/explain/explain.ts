@@ -1,3 +1,4 @@
+import { needsExactRule } from '@steppe/domain/internal';
 import { allows, type AclCheck, type PlainCheckName, type ResourceCheck } from '../decision/checks.js';
 import { contentOf } from '../decision/compile-acl.js';
 import { CompiledAcl, variableLabel, type AclContent } from '../decision/compiled-acl.js';
@@ -26,9 +27,17 @@ export function explain(policies: readonly NamedPolicy[], ask: AclCheck): Explan
   const content = contentOf(parsed.map(({ rules }) => rules));
   const isAllowed = allows(new CompiledAcl(content), ask);
   const located = parsed.flatMap(({ name, rules }) => locateRules(name, rules));
-  const matter = matterOf(ask, { content, located, isAllowed });
+  const matter = withPatternLimit(matterOf(ask, { content, located, isAllowed }), ask, isAllowed);
   const grant = isAllowed || matter.obstacles.length > 0 ? undefined : workingGrant(matter.grants, parsed, ask);
   return explanationOf(matter, isAllowed, grant, grant === undefined ? [] : hiddenBy(grant, parsed, ask, located));
+}
+
+/** Gives the reason if the deciding rule lists the capability, and still does not grant it. */
+function withPatternLimit(matter: Matter, ask: AclCheck, isAllowed: boolean): Matter {
+  const { rules, missing = '' } = matter;
+  const isListed = rules.some(({ capabilities }) => capabilities.includes(missing));
+  if (isAllowed || !isListed || !('namespace' in ask) || !needsExactRule(ask.namespace, missing)) return matter;
+  return { ...matter, because: `in the namespace ${ask.namespace}, a pattern grants only list-jobs and read-job` };
 }
 
 function explainAdded(policies: readonly NamedPolicy[], ask: ResourceCheck): Explanation {

@@ -1,12 +1,13 @@
 // What the commands and the job keep in the variables of their namespace.
 import type { ApiClient, Variable } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { NOTIFICATIONS_NAMESPACE } from '@steppe/domain/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
 import { FORMAT_NAMES } from './formats.js';
 
 /** The name of the namespace, of the job and of the policy. */
-export const NOTIFICATIONS = 'steppe-notifications';
+export const NOTIFICATIONS = NOTIFICATIONS_NAMESPACE;
 export const TRIAL_JOB = `${NOTIFICATIONS}-trial`;
 /** What a trial prints after a success. Otherwise it prints the cause. */
 export const DELIVERED = 'delivered';

@@ -166,7 +166,7 @@ export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
 export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps/certificate-paths.js';
-export { BACKUPS_NAMESPACE } from '../apps/backups-namespace.js';
+export { BACKUPS_NAMESPACE, isOwnNamespace, needsExactRule, NOTIFICATIONS_NAMESPACE } from '../apps/own-namespaces.js';
 export { INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export {

@@ -1,4 +1,5 @@
 import type { AclCheck, PlainCheckName, ResolvedCaller } from '@steppe/acl';
+import { BACKUPS_NAMESPACE, needsExactRule } from '@steppe/domain/internal';
 import { namespaceOf, type RequestTarget } from './acl-rule.js';
 
 const MAX_NAME = 128;
@@ -26,21 +27,24 @@ export function missingPermission(
   { query }: RequestTarget,
 ): string {
   // A request for an ID must not reveal the name of a namespace that is closed to the caller.
-  const namespace = (name: string): string =>
-    name === namespaceOf(query) || (name !== '*' && acl.allowNamespace(name))
-      ? `namespace ${quote(name)}`
-      : 'the namespace of the object';
+  const namespace = (name: string, ...capabilities: readonly string[]): string => {
+    if (name !== namespaceOf(query) && (name === '*' || !acl.allowNamespace(name)))
+      return 'the namespace of the object';
+    if (capabilities.length === 0 || !capabilities.every((each) => needsExactRule(name, each)))
+      return `namespace ${quote(name)}`;
+    return `namespace ${quote(name)}, ${name === BACKUPS_NAMESPACE ? 'which only a management token has' : 'from a rule with exactly that name'}`;
+  };
   switch (ask.check) {
     case 'NsOp':
-      return `${capability(ask.operation)} in ${namespace(ask.namespace)}`;
+      return `${capability(ask.operation)} in ${namespace(ask.namespace, ask.operation)}`;
     case 'NsOpAnyOf':
-      return `${capability(...ask.operations)} in ${namespace(ask.namespace)}`;
+      return `${capability(...ask.operations)} in ${namespace(ask.namespace, ...ask.operations)}`;
     case 'Ns':
       return `any capability in ${namespace(ask.namespace)}`;
     case 'Svc':
       return `${capability('read-job')} in ${namespace(ask.namespace)}`;
     case 'Var':
-      return `${capability(ask.operation)} on the variable ${quote(ask.path)} in ${namespace(ask.namespace)}`;
+      return `${capability(ask.operation)} on the variable ${quote(ask.path)} in ${namespace(ask.namespace, ask.operation)}`;
     case 'VarSearch':
       return `access to variables in ${namespace(ask.namespace)}`;
     case 'PoolOp':

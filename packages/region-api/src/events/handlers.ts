@@ -1,4 +1,5 @@
 import type { VariableKey } from '@steppe/domain';
+import { isOwnNamespace } from '@steppe/domain/internal';
 import { flagParameter, JSON_HEADERS, namespaceOf, type StreamSlots } from '@steppe/http/internal';
 import type { ApiRequest, Reply, StreamWriter } from '@steppe/http';
 import { EventFeed, FeedStream, namespacesOf, type StateEvents } from '@steppe/region/internal';
@@ -51,6 +52,8 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
         if (filter.hasNamespaced) await READ_JOB_EVENTS.authorize(request, name);
+        // No pattern reaches the volumes there, and the stream leaves their events out.
+        if (isOwnNamespace(name)) continue;
         if (hasTopic(query, 'CSIVolume')) await READ_CSI_VOLUME_EVENTS.authorize(request, name);
         if (hasTopic(query, 'HostVolume')) await READ_VOLUME_EVENTS.authorize(request, name);
       }
