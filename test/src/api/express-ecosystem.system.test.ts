@@ -98,7 +98,7 @@ const app = await require('@nestjs/core').NestFactory.create(Shop, { logger: fal
 app.useBodyParser('urlencoded');
 app.use((request, response, next) => (request.headers.refuse ? response.sendStatus(401) : next()));
 app.use('/cluster', agent.requestHandler);
-app.getHttpServer().on('upgrade', agent.upgradeHandlerAt('/cluster', app.getHttpAdapter().getInstance()));
+app.getHttpServer().on('upgrade', agent.upgradeHandlerAt('/cluster'));
 await app.listen(0, '127.0.0.1');
 const url = await app.getUrl();
 for (const path of ['/orders', '/cluster/v1/regions', '/cluster/nothing']) console.log(await (await fetch(url + path)).text());

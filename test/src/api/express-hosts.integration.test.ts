@@ -63,7 +63,7 @@ describe.each(EXPRESSES.flatMap(([name, express]) => MOUNTS.map(([how, mount]) =
     async function host(app: Express, path = '/cluster'): Promise<MockServer & { readonly api: string }> {
       const [agent, handler] = mount();
       const server = await MockServer.start(app.use(path || '/', handler));
-      server.raw.on('upgrade', agent.upgradeHandlerAt(path, app));
+      server.raw.on('upgrade', agent.upgradeHandlerAt(path));
       return Object.assign(server, { api: server.url + path });
     }
 
@@ -240,7 +240,19 @@ describe('upgrades', () => {
         /^HTTP\/1.1 400/,
       );
     }
-    expect(guarded.log.filter((line) => line.includes('upgradeHandlerAt(path, app)'))).toHaveLength(1);
+  });
+
+  test("pass the login of the server's listener, whether that app, the agent's or none is named", async () => {
+    const app = express5().use('/cluster', guard, plain.agent.requestHandler);
+    const wrapped: RequestListener = (request, response) => void app(request, response);
+    for (const listener of [app, wrapped]) {
+      for (const named of [undefined, plain.agent.app, app]) {
+        const { url, raw } = await MockServer.start(listener);
+        raw.on('upgrade', plain.agent.upgradeHandlerAt('/cluster', named));
+        const answers = [{}, REFUSE].map((headers) => shakeHands(`${url}/cluster${SOCKET}`, headers));
+        expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([101, 401]);
+      }
+    }
   });
 
   test('can have a middleware of their own', async () => {
@@ -307,7 +319,7 @@ describe('upgrades', () => {
   test("get a 404 and a warning if the server's app has no agent", async () => {
     const app = express5().use(guard);
     const { url, raw } = await MockServer.start(app);
-    raw.on('upgrade', plain.agent.upgradeHandlerAt('', app));
+    raw.on('upgrade', plain.agent.upgradeHandlerAt());
     expect((await shakeHands(url + SOCKET)).status).toBe(404);
     await eventually(() => expect(plain.log.join('')).toContain('did not pass it to the agent'));
   });

@@ -95,10 +95,11 @@ export class Agent {
 
   /**
    * Serves the WebSockets of the API, such as those of `alloc exec`, in another application's server:
-   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster', app))`. The handler returns whether a request was for the
+   * `server.on('upgrade', agent.upgradeHandlerAt('/cluster'))`. The handler returns whether a request was for the
    * API. It leaves other upgrades to other listeners; if there are none, the server answers them as ordinary requests.
    * @param path - where the API is mounted; default: at the root
-   * @param app - an Express app or middleware that gets each handshake first, and can refuse it
+   * @param app - an Express app or middleware that gets each handshake first, and can refuse it; default: the server's
+   * listeners for requests, with all their middleware
    */
   upgradeHandlerAt(path = '', app?: Middleware): UpgradeHandler {
     return this.#deps.api.upgrades.handlerAt(path, app);

@@ -21,6 +21,19 @@ const BUILT_IN_LAYERS = new Set(['query', 'expressInit']);
 
 /** By handshake: see {@link takeDetour}. */
 const DETOURS = new WeakMap<IncomingMessage, () => boolean>();
+/** The handshakes that have reached the API, whose 404 is then not that of the host. */
+const REACHED = new WeakSet<IncomingMessage>();
+
+/** Lets handshakes take the way of requests, so that they pass whatever the host has put before the agent. */
+export const pathThroughServer =
+  ({ api, isAgent, onNotFound }: HandshakePathDeps): RequestHandler =>
+  (request, response) => {
+    const server = serverOf(request);
+    if (server?.listeners('request').every(isAgent) === true) return api(request, response);
+    response.once('finish', () => response.statusCode === 404 && !REACHED.has(request) && onNotFound());
+    if (server === undefined) notFound(request, response);
+    else server.emit('request', request, response);
+  };
 
 /**
  * Passes handshakes through the app, router or middleware of a host. A guard calls `next` to admit a caller, and a
@@ -95,6 +108,7 @@ export function pathThrough(
 export function takeDetour(request: IncomingMessage): boolean {
   const detour = DETOURS.get(request);
   DETOURS.delete(request);
+  REACHED.add(request);
   return detour?.() === true;
 }
 

@@ -8,7 +8,7 @@ import type { UpgradeHandler } from '../socket/upgrade-handler.js';
 import { currentResponse, ignoreErrors } from '../socket/upgrade-response.js';
 import type { WebSocketCalls } from '../socket/web-socket-calls.js';
 import type { ExpressHost } from './express-host.js';
-import { pathThrough } from './handshake-path.js';
+import { pathThrough, pathThroughServer } from './handshake-path.js';
 import type { MountedApi } from './mounted-api.js';
 import { HANDLER_NAME, withoutTrailingSlashes } from './request-handler.js';
 
@@ -22,10 +22,6 @@ export interface HostedUpgradesDeps {
 /** Marks the listeners of agents, and the requests that one has taken. Several copies of this package can share a server. */
 const OF_AGENT = Symbol.for('steppe.upgrade');
 
-const SKIPPED = {
-  message: 'WebSockets of the API skip the middleware of the application',
-  hint: 'pass the Express app or a middleware function: agent.upgradeHandlerAt(path, app)',
-};
 const NOT_MOUNTED = {
   message: 'a WebSocket of the API got status 404, because the application did not pass it to the agent',
   hint: 'if that is not intended, mount the agent at this path, or pass a middleware function to upgradeHandlerAt',
@@ -48,7 +44,7 @@ export class HostedUpgrades {
     this.#deps = deps;
   }
 
-  /** @param first - gets each handshake before the API does */
+  /** @param first - gets each handshake before the API does; default: the server's listeners for requests */
   handlerAt(path: string, first?: Middleware): UpgradeHandler {
     const { sockets, api, host, logger } = this.#deps;
     const prefix = withoutTrailingSlashes(path);
@@ -57,10 +53,8 @@ export class HostedUpgrades {
     const isAgent = (listener: { readonly name: string }): boolean =>
       listener.name === HANDLER_NAME || host.isOwnApp(listener);
     const onNotFound = (): void => this.#warnOnce(NOT_MOUNTED);
-    const serve =
-      first === undefined || host.isOwnApp(first)
-        ? atPath
-        : pathThrough(first, { api: atPath, host, isAgent, onNotFound, logger });
+    const deps = { api: atPath, host, isAgent, onNotFound, logger };
+    const serve = first === undefined || host.isOwnApp(first) ? pathThroughServer(deps) : pathThrough(first, deps);
     const handler: UpgradeHandler = (given, socket, head) => {
       const request = toMessage(given);
       const { url = '' } = request;
@@ -70,7 +64,6 @@ export class HostedUpgrades {
         return false;
       }
       if (!take(request)) return true;
-      if (first === undefined && server?.listeners('request').every(isAgent) === false) this.#warnOnce(SKIPPED);
       ignoreErrors(socket);
       afterOtherListeners(request, head, (isAnswered) => {
         if (isAnswered) this.#warnOnce(ANSWERED);
@@ -88,7 +81,7 @@ export class HostedUpgrades {
     return Object.assign(handler, { [OF_AGENT]: true });
   }
 
-  #warnOnce(warning: typeof SKIPPED): void {
+  #warnOnce(warning: typeof NOT_MOUNTED): void {
     if (!this.#warned.has(warning)) this.#deps.logger.warn(warning.message, { hint: warning.hint });
     this.#warned.add(warning);
   }
