@@ -95,6 +95,10 @@ skipUnless(
     const { token } = await run('web', 'default');
     await run('web', 'other');
     expect(await Promise.all(paths.map((path) => fetchStatus(token, path)))).toEqual([200, 200, 403, 403]);
+    const list = async (path: string): Promise<number> =>
+      (await fetch(`${vault.address}/v1/secret/metadata/${path}?list=true`, { headers: { 'X-Vault-Token': token } }))
+        .status;
+    expect(await Promise.all(['default', 'default/web', 'other', ''].map(list))).toEqual([200, 200, 403, 403]);
   });
 
   test('the identity has the role and the extra claims, and a child has the ID of its parent', async () => {

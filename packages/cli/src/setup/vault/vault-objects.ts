@@ -36,7 +36,6 @@ export function policyOf(accessor: string): VaultObject {
     rule(`secret/data/${job}/*`, 'read'),
     rule(`secret/data/${job}`, 'read'),
     rule(`secret/metadata/${namespace}/*`, 'list'),
-    rule('secret/metadata/*', 'list'),
   ];
   return { title: `the policy "${NAME}"`, path: POLICY_PATH, settings: { policy: rules.join('\n') } };
 }
