@@ -37,12 +37,9 @@ export interface StateTransaction extends StateReader {
 /** Identifies a row by table and key, neither of which contains a NUL. */
 export const rowId = (table: string, key: string): string => `${table}\0${key}`;
 
-type Lossy = Pick<PreparedRow, 'table' | 'key'> & { readonly loss: NonNullable<PreparedRow['losses']>[number] };
-
 /** The state as it would be after the transactions of a group, with the mutations to write. */
 export class StateDraft implements StateTransaction {
   readonly index: number;
-  readonly #lossy: Lossy[] = [];
   readonly #tables: Map<string, TableData>;
   readonly #mutations = new Map<string, Mutation>();
   readonly #before: StateSnapshot;
@@ -82,12 +79,7 @@ export class StateDraft implements StateTransaction {
     this.putPrepared(prepareChange(this.#snapshot.declaration(table), row, (key) => this.get(table, key)));
   }
 
-  /** The parts of written rows that JSON has changed. */
-  get lossy(): readonly Lossy[] {
-    return this.#lossy;
-  }
-
-  putPrepared<Row extends RowIndexes>({ table, key, value, content, losses = [] }: PreparedRow<Row>): void {
+  putPrepared<Row extends RowIndexes>({ table, key, value, content }: PreparedRow<Row>): void {
     const id = rowId(table.name, key);
     const earlier = this.#mutations.get(id);
     const existing = this.#discard(table, key) ?? this.get(table, key);
@@ -98,7 +90,6 @@ export class StateDraft implements StateTransaction {
     const copied = Object.assign({}, content);
     this.#apply(table, key, indexedRow(table, copied, indexes));
     this.#record(id, { op: 'put', table: table.name, key, value, createIndex });
-    for (const loss of losses) this.#lossy.push({ table, key, loss });
   }
 
   delete(table: Table, key: string): boolean {

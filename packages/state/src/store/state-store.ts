@@ -11,7 +11,6 @@ import type { Table } from '../table/table.js';
 import { ChangeIndexes } from './change-indexes.js';
 import { GroupDraft, assertWithin } from './group-draft.js';
 import { refuseGrowth } from './growth.js';
-import { LossReport } from './loss-report.js';
 import { Projection } from './projection.js';
 import type { StateTransaction } from './state-draft.js';
 import type { StateSnapshot } from './state-snapshot.js';
@@ -127,7 +126,6 @@ export class EngineStateStore implements StateStore, Startable {
   readonly #deps: StateStoreDeps;
   readonly #projection: Projection;
   readonly #names: StoredNames;
-  readonly #losses: LossReport;
   readonly #watches: Watches;
   readonly #changeIndexes = new ChangeIndexes();
   readonly #listeners = new Set<(commit: Commit | undefined) => void>();
@@ -144,7 +142,6 @@ export class EngineStateStore implements StateStore, Startable {
   constructor({ tables }: StateStoreOptions, deps: StateStoreDeps) {
     this.#deps = deps;
     this.#names = new StoredNames(tables);
-    this.#losses = new LossReport(deps.logger);
     const report = new UnreadableReport(deps);
     this.#projection = new Projection(tables, {
       didCommit: (commit) => {
@@ -366,7 +363,6 @@ export class EngineStateStore implements StateStore, Startable {
         assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
         // An engine may have had a member of this name before it had a meaning.
         if (typeof shortage?.message === 'string') refuseGrowth(draft, group, shortage);
-        this.#losses.add(draft);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });
       } catch (error) {

@@ -1,5 +1,5 @@
 import { errorMessage } from '@steppe/values';
-import { checkJsonRow, isJsonCheck, jsonProblems, originalOf, unreservedName } from '@steppe/values/internal';
+import { jsonProblem, originalOf, unreservedName } from '@steppe/values/internal';
 import type { UnreadableRow } from '../change/commit.js';
 import { stateError } from '../errors.js';
 
@@ -90,12 +90,15 @@ export const isTableName = (name: string): boolean => PLAIN_NAME.test(unreserved
 export const isSameTable = (a: Table, b: Table): boolean =>
   a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true) || originalOf(a) === originalOf(b);
 
-/**
- * Stores rows as JSON, which omits `undefined` fields and changes dates, maps and `NaN`. A store warns about such rows, and
- * an agent refuses them.
- */
+/** Stores rows as JSON, which omits `undefined` fields. Refuses those that it would change, such as dates, maps and `NaN`. */
 export function jsonCodec<Row>(): RowCodec<Row> {
   return { check: checkJsonRow, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
+}
+
+function checkJsonRow(row: unknown): void {
+  const found = jsonProblem(row);
+  if (found !== undefined)
+    throw new TypeError(`row${found.path} cannot be stored as JSON, because it is ${found.kind}`);
 }
 
 /** Encodes a non-negative integer as a string with the same sort order, for numeric indexes such as `createIndex`. */
@@ -127,8 +130,6 @@ export interface PreparedRow<Row extends RowIndexes = RowIndexes> {
   readonly value: string;
   /** The content decoded from `value`; deeply frozen, except for the top level. */
   readonly content: Unindexed<Row>;
-  /** The parts of the row that JSON has changed, about which the store warns. */
-  readonly losses?: readonly { readonly path: string; readonly kind: string }[];
 }
 
 /**
@@ -146,8 +147,7 @@ export function prepareChange<Row extends RowIndexes>(
   row: Unindexed<Row>,
   storedAt: (key: string) => Row | undefined,
 ): PreparedRow<Row> {
-  const isJson = isJsonCheck(Reflect.get(table.codec, 'check'));
-  if (!isJson) table.codec.check?.(row);
+  table.codec.check?.(row);
   const { createIndex: _created, modifyIndex: _modified, ...content } = row as Row;
   const key = table.key(content);
   checkKey(table, key);
@@ -155,19 +155,7 @@ export function prepareChange<Row extends RowIndexes>(
   const value = codec.encode(content);
   const previous = codec.decodeChanges && storedAt(key);
   const decode = (): Unindexed<Row> => (previous && codec.decodeChanges?.(content, previous)) ?? codec.decode(value);
-  const prepared = { table, key, value, content: readContent(table, key, decode) };
-  const losses = isJson && table.isBuiltIn !== true ? findLosses(row) : [];
-  // Not enumerable, because programs compare prepared rows.
-  return losses.length === 0 ? prepared : Object.defineProperty(prepared, 'losses', { value: losses });
-}
-
-/** The search reads getters that a `toJSON` hides from the encoder, and must not fail a row that can be stored. */
-function findLosses(row: unknown): NonNullable<PreparedRow['losses']> {
-  try {
-    return jsonProblems(row);
-  } catch {
-    return [];
-  }
+  return { table, key, value, content: readContent(table, key, decode) };
 }
 
 /** Decodes a stored row and freezes it. @throws STATE_ROW_INVALID */

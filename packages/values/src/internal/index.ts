@@ -19,7 +19,7 @@ export type { ConfigIssue, ConfigSchema } from '../schema/config-schema.js';
 export { LRUCache } from '../cache/lru-cache.js';
 export { NumberLiteral, parseExactJson } from '../json/exact-json.js';
 export { isPrivateAddress, isPublicAddress, privateAddress } from '../addresses/interfaces.js';
-export { checkJsonRow, isJsonCheck, jsonProblem, jsonProblems } from '../json/json-problem.js';
+export { jsonProblem } from '../json/json-problem.js';
 export { contract } from '../contract/contract-namespace.js';
 export type { Contract } from '../contract/contract.js';
 export type { Place } from '../contract/place.js';

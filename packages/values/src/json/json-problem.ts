@@ -7,34 +7,26 @@ export interface JsonProblem {
   readonly path: string;
   /** Such as `a Date`. */
   readonly kind: string;
-  /** Whether the value contains itself, so that it has no JSON at all. */
-  readonly isCycle?: boolean;
 }
 
-const CYCLE: JsonProblem = { path: '', kind: 'a circular reference', isCycle: true };
+const CYCLE: JsonProblem = { path: '', kind: 'a circular reference' };
 
-const NONE: readonly JsonProblem[] = [];
-
-/** Finds the parts of a value that would not be read back as they are. A field may be `undefined`, which reads the same. */
-export function jsonProblems(value: unknown, parents: Set<object> = new Set()): readonly JsonProblem[] {
-  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value)) return NONE;
+/** Finds the first part of a value that would not be read back as it is. A field may be `undefined`, which reads the same. */
+export function jsonProblem(value: unknown, parents: Set<object> = new Set()): JsonProblem | undefined {
+  if (value === null || typeof value === 'string' || typeof value === 'boolean' || Number.isFinite(value))
+    return undefined;
   if (typeof value !== 'object' || !(Array.isArray(value) || hasOnlyFields(value)))
-    return [{ path: '', kind: kindOf(value) }];
-  if (parents.has(value)) return [CYCLE];
+    return { path: '', kind: kindOf(value) };
+  if (parents.has(value)) return CYCLE;
   parents.add(value);
   const isList = Array.isArray(value);
-  const all: JsonProblem[] = [];
   for (const [key, part] of isList ? value.entries() : Object.entries(value)) {
-    for (const found of part === undefined && !isList ? NONE : jsonProblems(part, parents))
-      all.push({ ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path });
-    // The paths through a graph with cycles grow exponentially.
-    if (all.at(-1)?.isCycle === true) break;
+    const found = part === undefined && !isList ? undefined : jsonProblem(part, parents);
+    if (found !== undefined) return { ...found, path: (isList ? `[${key}]` : `.${key}`) + found.path };
   }
   parents.delete(value);
-  return all;
+  return undefined;
 }
-
-export const jsonProblem = (value: unknown): JsonProblem | undefined => jsonProblems(value)[0];
 
 /** Deeper parts are left to the encoder, because the stack is limited. */
 const MAX_DEPTH = 500;
@@ -74,18 +66,3 @@ function hasOnlyFields(value: object): boolean {
   }
   return true;
 }
-
-const JSON_CHECK = Symbol.for('@steppe/values/JsonCheck');
-
-/** Throws for a row that JSON would change. */
-export const checkJsonRow: (row: unknown) => void = Object.assign(
-  (row: unknown): void => {
-    const found = jsonProblem(row);
-    if (found !== undefined)
-      throw new TypeError(`row${found.path} cannot be stored as JSON, because it is ${found.kind}`);
-  },
-  { [JSON_CHECK]: true },
-);
-
-/** Whether it is {@link checkJsonRow}, perhaps that of another copy of this package. */
-export const isJsonCheck = (check: unknown): boolean => typeof check === 'function' && JSON_CHECK in check;

@@ -1,7 +1,7 @@
 import type { AclResource, Authenticator, EventSubscriber } from '@steppe/extension';
 import { placementRuleContract } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
-import { contract as is, type Contract, isJsonCheck, isObject } from '@steppe/values/internal';
+import { contract as is, type Contract, isObject } from '@steppe/values/internal';
 
 /** The contracts of what extends the server role, by the id of the token. Workers lack its packages, and so some types. */
 export function serverContracts(): Readonly<Record<string, Contract>> {
@@ -79,12 +79,11 @@ function table(): Contract {
       throw is.violation({ subject: `${subject}:`, path: '' }, errorMessage(error));
     }
   });
-  const plainData = is.intercepted((_, [given], at) => is.storable(given, { ...at, path: 'row' }));
   const declared = is.object({
     name: is.text,
     key: is.method(stored),
     codec: is.object({
-      check: is.depending((given) => (isJsonCheck(given) ? plainData : is.optional(check))),
+      check: is.optional(check),
       encode: is.method(stored),
       decode: is.method(row),
       decodeChanges: is.optional(is.method(row)),
