@@ -9,7 +9,7 @@ const list = defineRoute({
   path: '/v1/acme/orders',
   methods: ['GET'],
   summary: 'Lists the orders that the caller may view.',
-  acl: { requires: [], later: 'view on each order', strict: true, tokenErrors: 'plain' },
+  acl: { requires: [], later: 'view on each order', tokenErrors: 'plain' },
   parameters: (query) => ({ paid: query.get('paid') === 'true' }),
   describes: { query: { paid: shapes.FLAG }, reply: shapes.listOf(ORDER) },
   handle: async (request) => {

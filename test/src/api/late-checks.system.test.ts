@@ -20,21 +20,17 @@ const HANDLERS: Readonly<Record<string, (request: ApiRequest) => Reply | Promise
   demands: (request) => request.authorize('AgentRead').then(secretStream),
   asks: async (request) => ((await request.allows('AgentRead')) ? SECRET : DENIED),
   filters: async (request) => ((await request.permissions()).allowAgentRead() ? SECRET : DENIED),
-  'reads-acl': async (request) => ((await request.caller()).acl.allowAgentRead() ? SECRET : DENIED),
-  'reads-name': async (request) => ((await request.caller()).name === 'reader' ? SECRET : DENIED),
   fails: () => plainText(404, 'nothing'),
 };
-const routes = Object.entries(HANDLERS).flatMap(([name, handle]) =>
-  [false, true].map((strict) =>
-    defineRoute({
-      path: `/v1/acme/${strict ? 'strict/' : ''}${name}`,
-      methods: ['GET'],
-      summary: 'Checks late.',
-      webSocket: name === 'forgets-stream',
-      acl: { requires: [], later: 'AgentRead', strict, tokenErrors: 'plain' },
-      handle,
-    }),
-  ),
+const routes = Object.entries(HANDLERS).map(([name, handle]) =>
+  defineRoute({
+    path: `/v1/acme/${name}`,
+    methods: ['GET'],
+    summary: 'Checks late.',
+    webSocket: name === 'forgets-stream',
+    acl: { requires: [], later: 'AgentRead', tokenErrors: 'plain' },
+    handle,
+  }),
 );
 
 const READS = 'policy = "read"\nvariables { path "*" { capabilities = ["read", "list"] } }';
@@ -53,7 +49,7 @@ beforeAll(async () => {
 afterAll(() => agent.stop());
 
 describe('a handler that decides by itself', () => {
-  test.each(['forgets', 'forgets-empty', 'forgets-stream', 'only-resolves', 'ignores-denial', 'strict/reads-acl'])(
+  test.each(['forgets', 'forgets-empty', 'forgets-stream', 'only-resolves', 'ignores-denial'])(
     'cannot succeed without a check: %s',
     async (name) => {
       const { status, headers, text } = await agent.request(`/v1/acme/${name}`, { token: 'reader' });
@@ -62,13 +58,10 @@ describe('a handler that decides by itself', () => {
     },
   );
 
-  test.each([...['demands', 'asks', 'filters'].flatMap((name) => [name, `strict/${name}`]), 'reads-acl', 'reads-name'])(
-    'answers after a check: %s',
-    async (name) => {
-      expect((await agent.request(`/v1/acme/${name}`, { token: 'reader' })).text).toContain('secret');
-      expect((await agent.request(`/v1/acme/${name}`)).status).toBe(403);
-    },
-  );
+  test.each(['demands', 'asks', 'filters'])('answers after a check: %s', async (name) => {
+    expect((await agent.request(`/v1/acme/${name}`, { token: 'reader' })).text).toContain('secret');
+    expect((await agent.request(`/v1/acme/${name}`)).status).toBe(403);
+  });
 
   test('may fail without a check', async () => {
     expect((await agent.request('/v1/acme/fails')).status).toBe(404);

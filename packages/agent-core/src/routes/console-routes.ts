@@ -39,6 +39,8 @@ export class ConsoleRoutes implements HttpRouteContribution {
       ignoresRegion: true,
       acl: { requires: [], later: 'the permission of each entry', tokenErrors: 'plain' },
       handle: async (request) => {
+        // An entry without `requires` needs only a valid token.
+        await request.permissions();
         const isSignedIn = (await request.caller()).accessorId !== ANONYMOUS_TOKEN.accessorId;
         const visible: ServedEntry[] = [];
         for (const entry of this.#deps.entries.all) {

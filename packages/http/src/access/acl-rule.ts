@@ -56,14 +56,11 @@ export interface AclRule {
    * successful reply without such a check becomes the error PERMISSION_UNCHECKED, unless it is the empty list of a read.
    */
   readonly later?: string;
-  /** Describes the checks that never deny a request, but decide what its reply shows. */
+  /** Describes the checks that never deny a request, but decide what its reply shows. Enforced like `later`. */
   readonly filteredBy?: string;
   /** The checks that a built-in handler may run. Its `later` and `filteredBy` are derived from them. */
   readonly handlerChecks?: readonly HandlerCheck[];
-  /**
-   * Whether only `authorize`, `allows` and `permissions` of a request count as the `later` check. By default, reading a field
-   * of its caller or its token counts too.
-   */
+  /** Has no effect, because only `authorize`, `allows` and `permissions` of a request ever count as a check. */
   readonly strict?: boolean;
   /**
    * Refuses callers that cannot pass the `later` check with any body, before the body is read. Returns a check that the
@@ -84,12 +81,7 @@ export const NODE_WRITE: AclRule = { requires: ['NodeWrite'], tokenErrors: 'plai
 export const OPERATOR_READ: AclRule = { requires: ['OperatorRead'], tokenErrors: 'plain' };
 export const OPERATOR_WRITE: AclRule = { requires: ['OperatorWrite'], tokenErrors: 'plain' };
 /** Accepts every valid credential; the handler must check permissions. @param later - see {@link AclRule} */
-export const checkedByHandler = (later: string): AclRule => ({
-  requires: [],
-  later,
-  strict: true,
-  tokenErrors: 'plain',
-});
+export const checkedByHandler = (later: string): AclRule => ({ requires: [], later, tokenErrors: 'plain' });
 
 /** The namespace of a request; `*` stands for all that the caller may read. */
 export const namespaceOf = (query: Query): string => query.get('namespace') || DEFAULT_NAMESPACE;

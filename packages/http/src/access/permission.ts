@@ -89,7 +89,7 @@ export const withFilters = (rule: AclRule, ...checks: readonly HandlerCheck[]): 
 
 /** Accepts every valid credential; the handler must run one of the checks. */
 export const checkedLater = (...checks: readonly HandlerCheck[]): AclRule =>
-  withChecks({ requires: [], strict: true, tokenErrors: 'plain' }, ...checks);
+  withChecks({ requires: [], tokenErrors: 'plain' }, ...checks);
 
 /** Like {@link checkedLater}, but first refuses callers that have the permission in no namespace. */
 export const inSomeNamespace = (permission: Permission<string>): AclRule => ({

@@ -34,7 +34,7 @@ export class RouteAccess implements CallerAccess {
     this.#gate = gate;
     this.#context = context;
     this.#caller = caller;
-    this.#isCheckPending = rule?.later !== undefined && rule.requires.length === 0;
+    this.#isCheckPending = rule?.requires.length === 0 && (rule.later ?? rule.filteredBy) !== undefined;
   }
 
   /** Whether the route leaves all checks to its handler, and the handler has not run one yet. */
@@ -43,9 +43,14 @@ export class RouteAccess implements CallerAccess {
   }
 
   caller(): ResolvedCaller | Promise<ResolvedCaller> {
-    const caller = this.#resolveCaller();
-    if (!this.#isCheckPending || this.#context.rule?.strict === true) return caller;
-    return whenReady(caller, (resolved) => observeCaller(resolved, () => this.noteInspection()));
+    return (
+      this.#caller ??
+      whenReady(this.#gate.caller(this.#context.call), (caller) => {
+        this.#context.audited?.by(caller);
+        this.#caller ??= caller;
+        return this.#caller;
+      })
+    );
   }
 
   /** Runs the rule's `precheck`, which does not count as the handler's check. @throws PERMISSION_DENIED */
@@ -56,12 +61,8 @@ export class RouteAccess implements CallerAccess {
     if (requirement !== undefined) this.#gate.enforce([requirement], caller, call, target);
   }
 
-  noteInspection(): void {
-    if (this.#context.rule?.strict !== true) this.#isCheckPending = false;
-  }
-
   async permissions(): Promise<Acl> {
-    const { acl } = await this.#resolveCaller();
+    const { acl } = await this.caller();
     this.#isCheckPending = false;
     return acl;
   }
@@ -109,25 +110,4 @@ export class RouteAccess implements CallerAccess {
       return true;
     }
   }
-
-  #resolveCaller(): ResolvedCaller | Promise<ResolvedCaller> {
-    return (
-      this.#caller ??
-      whenReady(this.#gate.caller(this.#context.call), (caller) => {
-        this.#context.audited?.by(caller);
-        this.#caller ??= caller;
-        return this.#caller;
-      })
-    );
-  }
 }
-
-/** A caller that reports when one of its fields is read. */
-const observeCaller = (caller: ResolvedCaller, onRead: () => void): ResolvedCaller =>
-  new Proxy(caller, {
-    get: (target, field): unknown => {
-      // `await` probes for `then`, which must not count as a read.
-      if (field in target) onRead();
-      return Reflect.get(target, field);
-    },
-  });

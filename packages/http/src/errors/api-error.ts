@@ -9,7 +9,8 @@ export const HTTP_ERRORS = {
   TOKEN_REFUSED: { status: 403, text: (reason: string) => reason },
   PERMISSION_UNCHECKED: {
     status: 500,
-    text: (path: string) => `the handler of ${path} responded without checking the caller's permissions`,
+    text: (path: string) =>
+      `the handler of ${path} responded without checking the caller's permissions; it must call request.authorize, request.allows or request.permissions`,
   },
   ORIGIN_REFUSED: {
     status: 403,

@@ -33,8 +33,6 @@ export interface CallerAccess {
   allows(requirement: Requirement): Promise<boolean>;
   demand(requirement: Requirement): Promise<void>;
   permissions(): Promise<Acl>;
-  /** Records that the handler has read the credential. */
-  noteInspection(): void;
   /** See {@link ApiRequest.signal}. */
   signal(): AbortSignal;
 }
@@ -132,7 +130,6 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
 
   /** The credential as presented, for services that check it again elsewhere. */
   get token(): Secret | undefined {
-    this.#access.noteInspection();
     return this.#call.token;
   }
 

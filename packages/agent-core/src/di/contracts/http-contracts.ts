@@ -132,7 +132,7 @@ function aclRule(): Contract {
       later: is.optional(is.text),
       filteredBy: is.optional(is.text),
       handlerChecks: is.optional(is.list(is.object({ label: is.text, of: is.callable }))),
-      strict: is.optional(is.flag),
+      strict: is.optional(is.valid('true, because reading the caller is never a check', (flag) => flag === true)),
       precheck: is.optional(is.method(is.optional(check))),
       tokenErrors: is.optional(is.oneOf('denied', 'plain', 'explained')),
     },
