@@ -3,7 +3,6 @@ import { createReadStream, statSync, type Stats } from 'node:fs';
 import type { IncomingMessage, OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import { extname } from 'node:path';
 
-export const IMMUTABLE = 'public, max-age=31536000, immutable';
 const ENCODINGS: Readonly<Record<string, string>> = { '.br': 'br', '.gz': 'gzip' };
 
 /** Includes both ends, and is empty if `start` is greater. */

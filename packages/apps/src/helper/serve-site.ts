@@ -3,8 +3,9 @@ import { createServer, type IncomingMessage, type ServerResponse } from 'node:ht
 import { extname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { listPublicFiles, pathOf } from './public-files.js';
-import { IMMUTABLE, sendFile } from './send-file.js';
+import { sendFile } from './send-file.js';
 
+const IMMUTABLE = 'public, max-age=31536000, immutable';
 const OPTIONS = {
   assets: { type: 'string' },
   'all-pages': { type: 'boolean' },

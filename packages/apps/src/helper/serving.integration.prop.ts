@@ -31,7 +31,15 @@ const ASSETS = {
   'cities.json.gz': 'packed',
 };
 const PROGRAMS = {
-  'app/server.cjs': "require('http').createServer((_, response) => response.writeHead(404).end('app')).listen(0)",
+  // It serves its own hashed file at /assets. A visitor chooses how it refuses, and how it answers other paths.
+  'app/server.cjs': `require('http').createServer(({ url, headers, socket }, response) => {
+    const page = (status) => response.writeHead(Number(status), { 'Content-Type': 'text/html' }).end('app');
+    if (headers.refusal && url.startsWith(headers.guarded ?? '/')) page(headers.refusal);
+    else if (socket.remoteAddress === headers.banned) page(403);
+    else if (url.split('?')[0] === '/assets/now.js') response.end('now');
+    else page(headers.fallback ?? 404);
+  }).listen(0)`,
+  'app/dist/assets/now.js': 'now',
   'port.cjs': `const { prototype } = require('net').Server, { listen } = prototype;
     prototype.listen = function () { return listen.call(this, 0, '127.0.0.1', () => console.log(this.address().port)); };`,
 };
@@ -206,7 +214,7 @@ describe.each([
     expect(['Content-Length', 'Content-Type', 'Cache-Control'].map(header)).toEqual([
       '10',
       'text/javascript',
-      'public, max-age=31536000, immutable',
+      `${command === SITE ? 'public' : 'private'}, max-age=31536000, immutable`,
     ]);
     const conditions = [
       `If-None-Match: "a", ${header('ETag')}`,
@@ -270,6 +278,28 @@ describe.each([
     change(fileOf('large'));
     expect((await text(socket)).endsWith(DIGITS)).toBe(false);
     expect((await server.ask('GET /assets/a.js')).body).toBe(DIGITS);
+  });
+});
+
+describe('a file of an earlier release', () => {
+  let server: Awaited<ReturnType<typeof start>>;
+  beforeAll(async () => {
+    server = await start(['server.cjs'], below('previous/1/dist/assets', { 'a.js': 'old', 'admin/b.js': 'old' }));
+  });
+
+  test.each([
+    ['/assets/a.js', [], 200, 'old'],
+    ['/assets/a.js', ['Fallback: 200'], 200, 'old'],
+    ['/assets/a.js', ['Fallback: 410'], 410, 'app'],
+    ['/assets/a.js', ['Refusal: 401'], 401, 'app'],
+    ['/assets/a.js', ['Refusal: 302'], 302, 'app'],
+    ['/assets/a.js', ['Refusal: 200'], 200, 'app'],
+    ['/assets/a.js', ['Refusal: 404'], 404, 'app'],
+    ['/assets/a.js', ['Banned: 127.0.0.1', 'X-Steppe-Probe: guess 192.0.2.1'], 403, 'app'],
+    ['/open/assets/a.js', ['Refusal: 401', 'Guarded: /assets'], 404, 'app'],
+    ['/assets/%61dmin/b.js', ['Refusal: 401', 'Guarded: /assets/admin'], 404, 'app'],
+  ])('at %s with %j gets %i from the %s', async (path, headers, status, body) => {
+    expect(await server.ask(`GET ${path}`, ...headers)).toMatchObject({ status, body });
   });
 });
 

@@ -97,7 +97,7 @@ const OF_TARGET = {
     FLAG,
     'Whether the other processes are updated only after the canary of the web process is healthy.',
   ),
-  previousAssets: setting(FLAG, 'Whether the hashed files of earlier releases are served, which passes by the app.'),
+  previousAssets: setting(FLAG, 'Whether the hashed files of earlier releases are served.'),
   canary: setting(FLAG, 'Whether a new instance starts before an old one stops.'),
   isolation: setting(
     v.picklist(['sandbox', 'process'], 'must be sandbox or process'),
