@@ -147,3 +147,7 @@ test.each<[CreateMemberOptions, string]>([
 ])('%j is refused', async (options, message) => {
   await expect(start(options)).rejects.toThrow(message);
 });
+
+test('a member that other machines can reach needs a key', async () => {
+  await expect(createMember({ host: '0.0.0.0', advertiseHost: '127.0.0.1' })).rejects.toThrow('needs encryptKey');
+});

@@ -48,8 +48,10 @@ export interface CreateMemberOptions {
   readonly signal?: AbortSignal;
   /** Gets the exceptions of listeners, and GOSSIP_NAME_TAKEN outside of a join. Default: a process warning. */
   readonly onError?: (error: unknown) => void;
-  /** The key of the pool: 16, 24 or 32 bytes in base64. Without it, anyone who can reach the port can join. */
+  /** The key of the pool: 16, 24 or 32 bytes in base64. Only a member on loopback needs none. */
   readonly encryptKey?: string | Secret;
+  /** Allows another `host` without a key, so that anyone who can reach the port can join. Default: false. */
+  readonly insecure?: boolean;
   /** At most 512 bytes encoded. */
   readonly tags?: Readonly<Record<string, string>>;
   /** Changes to {@link LAN_TIMING}. */
@@ -77,6 +79,7 @@ const OPTION_KINDS = {
   signal: 'object',
   onError: 'function',
   encryptKey: ['string', 'object'],
+  insecure: 'boolean',
   tags: 'object',
   timing: 'object',
   clock: 'object',
@@ -105,6 +108,8 @@ export async function createMember(options: CreateMemberOptions = {}): Promise<P
   signal?.throwIfAborted();
   if (advertiseHost === undefined && ['0.0.0.0', '::'].includes(host))
     throw new RangeError(`host ${host} needs advertiseHost`);
+  if (options.encryptKey === undefined && options.insecure !== true && host !== '::1' && !host.startsWith('127.'))
+    throw new RangeError(`host ${host} needs encryptKey, or insecure: true to let anyone join`);
   const deps = { clock, random, logger, metrics };
   const timing = { ...LAN_TIMING, ...options.timing };
   const errors = new MemberErrors(options.onError);

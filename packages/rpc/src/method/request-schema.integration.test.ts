@@ -54,7 +54,7 @@ test('a listener can refuse or report methods that clients may call without a sc
     // @ts-expect-error -- code without types can leave the schema out
     rpcEndpoint(defineRpcMethod<null, null>('Test.Open', { callers: ['server', 'client'] }), async () => null),
   ];
-  await expect(agents.server(unchecked, { withoutSchema: 'refuse' })).rejects.toThrow(/requests: Test.Open$/);
+  await expect(agents.server(unchecked)).rejects.toThrow(/requests: Test.Open$/);
   await agents.server(unchecked, { withoutSchema: 'warn' });
   expect(agents.logger.messages('warn')).toEqual([expect.stringMatching(/requests: Test.Open$/)]);
 });

@@ -51,7 +51,7 @@ export interface RpcServerOptions extends RpcSessionOptions {
   readonly handshakeTimeoutMs?: number;
   /**
    * Treatment of endpoints that client agents may call and whose method has no `schema`: `refuse` makes the constructor
-   * throw, `warn` logs their names. Default: they are served.
+   * throw, `warn` logs their names. Default: `refuse`.
    */
   readonly withoutSchema?: 'refuse' | 'warn';
   /** Asked before each call is handled. Default: all calls are admitted. */
@@ -196,8 +196,8 @@ export class RpcServer implements Startable {
       .map(({ method }) => method.name);
     if (names.length === 0) return;
     const message = `client agents may call RPC methods without a schema for their requests: ${names.join(', ')}`;
-    if (this.#options.withoutSchema === 'refuse') throw new Error(message);
-    if (this.#options.withoutSchema === 'warn') this.#deps.logger.warn(message);
+    if (this.#options.withoutSchema !== 'warn') throw new Error(message);
+    this.#deps.logger.warn(message);
   }
 
   async #accept(raw: Socket): Promise<void> {

@@ -10,7 +10,7 @@ export type HttpHandler<Request extends IncomingMessage = IncomingMessage> = (
 export interface HttpHandlerOptions<Request extends IncomingMessage = IncomingMessage> {
   /**
    * Called first for each request. Any result but `true` is answered with 403, and an error with 500. Default: allows
-   * everyone who can reach the handler.
+   * only callers on loopback whose request no proxy has forwarded.
    */
   readonly authorize?: (request: Request) => boolean | Promise<boolean>;
 }
@@ -42,12 +42,19 @@ interface HttpHandlerDeps {
   readonly logger: Logger;
 }
 
+const NOT_LOCAL =
+  'permission denied: other hosts need the option authorize; behind a login, pass { authorize: () => true }';
+
+const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
+  /^(::ffff:)?127\.|^::1$/.test(socket.remoteAddress ?? '') &&
+  !['forwarded', 'x-forwarded-for', 'x-real-ip'].some((name) => name in headers);
+
 /** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */
 export function createHttpHandler<Request extends IncomingMessage>(
   options: HttpHandlerOptions<Request>,
   { serve, logger }: HttpHandlerDeps,
 ): HttpHandler<Request> {
-  // A mistake here would leave the handler open to everyone.
+  // A mistake here would leave the handler open to every process of the machine.
   const isValid = ([key, value]: readonly [string, unknown]): boolean =>
     key === 'authorize' && typeof value === 'function';
   if (typeof options !== 'object' || !Object.entries(options).every(isValid)) {
@@ -58,6 +65,7 @@ export function createHttpHandler<Request extends IncomingMessage>(
     const gone = new AbortController();
     response.once('close', () => gone.abort());
     try {
+      if (authorize === undefined && !isLocal(request)) throw new HttpRefusal(403, NOT_LOCAL);
       const verdict: unknown = authorize === undefined ? true : await authorize(request);
       if (verdict !== true) throw new HttpRefusal(403, 'permission denied');
       if (request.method !== 'GET') throw new HttpRefusal(405, 'only GET is allowed');

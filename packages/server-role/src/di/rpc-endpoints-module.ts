@@ -54,7 +54,6 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       handshakeTimeoutMs: config.limits.rpcHandshakeTimeoutMs,
       keepAliveIntervalMs: config.rpc.keepAliveIntervalMs,
       keepAliveTimeoutMs: config.rpc.connectionWriteTimeoutMs,
-      withoutSchema: 'refuse',
       admit: (call) => outdated.admitCall(call) ?? startup.admitCall(call),
       checkPeer: guard.checkPeer,
       onListening: (port: number) => addresses.rpcBound(port),

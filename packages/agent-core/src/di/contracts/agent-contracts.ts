@@ -86,8 +86,8 @@ function rpcContribution(): Contract {
     name: is.text,
     callers: is.list(is.oneOf('server', 'client')),
   });
-  const unary = is.object({ method, handle: is.asyncMethod() });
-  const stream = is.object({ method, open: is.method(is.asyncIterable(is.anything)) });
+  const unary = is.object({ method, handle: is.asyncMethod(is.encodable) });
+  const stream = is.object({ method, open: is.method(is.asyncIterable(is.encodable)) });
   const isStream = (value: unknown): boolean =>
     isObject(value) && isObject(value['method']) && value['method']['kind'] === 'stream';
   return is.object({ endpoints: is.list(is.depending((endpoint) => (isStream(endpoint) ? stream : unary))) });
