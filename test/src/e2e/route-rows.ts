@@ -388,6 +388,7 @@ export const ROUTE_ROWS: readonly Row[] = [
     shows: 'invalid scheduler algorithm: roulette',
   },
   { method: 'DELETE', path: '/v1/job/noop?purge=true', type: JSON_TYPE, shows: /"EvalID":"[0-9a-f-]{36}"/ },
+  { method: 'DELETE', path: '/v1/steppe/rule/none', status: 404, type: TEXT, shows: 'the region has no rule' },
   { method: 'PUT', path: '/v1/system/gc', shows: '' },
   { method: 'PUT', path: '/v1/system/reconcile/summaries', shows: '' },
   { path: '/v1/event/stream?index=1', type: JSON_TYPE, shows: /^\{/, live: true },

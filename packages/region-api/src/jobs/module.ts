@@ -1,7 +1,7 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import type { DriverSchemas } from '@steppe/domain/internal';
-import { JobAdmission, JobReader, TaskDriver } from '@steppe/extension';
+import { JobAdmission, JobReader, PlacementRule, TaskDriver } from '@steppe/extension';
 import { JobRegistry } from '@steppe/region';
 import {
   createJobReader,
@@ -13,12 +13,14 @@ import {
   JobPlans,
   PeriodicJobs,
   PeriodicLauncher,
+  REGION_RULES,
+  RegionRules,
   SEARCH_CONTEXTS,
   StateReads,
 } from '@steppe/region/internal';
 import { Clock, Logger, many, MetricSource, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { SchedulerContribution } from '@steppe/scheduler/di';
-import { Leadership, StateStore } from '@steppe/state/di';
+import { Leadership, StateStore, StateTable } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { JobSettings, SearchContext, ServerHost } from '../shared/tokens.js';
 import { JOBS_API } from './contract.js';
@@ -53,11 +55,26 @@ export const jobsModule = new ContainerModule(({ bind }) => {
     ({ host: { spawnParserThread: spawn }, clock }) => new JobParser({ spawn, clock }),
   );
   bind(Startable).toService(JobParser);
+  bind(StateTable).toConstantValue(REGION_RULES);
+  provide(
+    bind(RegionRules),
+    {
+      admissions: many(JobAdmission),
+      placements: many(PlacementRule),
+      state: StateStore,
+      leadership: Leadership,
+      clock: Clock,
+      logger: namedLogger('nomad.admission'),
+    },
+    (deps) => new RegionRules(deps),
+  );
+  bind(Startable).toService(RegionRules);
   provide(
     bind(JobAdmissions),
     {
       settings: JobSettings,
       rules: many(JobAdmission),
+      regionRules: RegionRules,
       state: StateStore,
       clock: Clock,
       logger: namedLogger('nomad.admission'),

@@ -62,6 +62,15 @@ export const SCHEDULERS_API = defineResource({
       acl: OPERATOR_WRITE,
       parameters: (query) => ({ cas: casParameter(query) }),
     }),
+    retireRule: defineContract({
+      path: '/v1/steppe/rule/:name+',
+      methods: ['DELETE'],
+      summary: 'Let servers work without an admission or placement rule that the region has had.',
+      describes: {},
+      commonParameters: true,
+      answeredBy: LEADER_OF_REGION,
+      acl: MANAGEMENT,
+    }),
     collectGarbage: defineContract({
       path: '/v1/system/gc',
       methods: ['PUT'],

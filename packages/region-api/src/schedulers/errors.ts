@@ -1,6 +1,7 @@
 import { errorFactory, type ErrorTable } from '@steppe/http';
 
 export const SCHEDULER_ERRORS = {
+  RULE_NOT_FOUND: { status: 404, text: 'the region has no rule of this name' },
   SCHEDULER_ALGORITHM_INVALID: { status: 400 },
   SCHEDULERS_BODY_INVALID: { status: 400, text: (reason: string) => `Invalid request: ${reason}` },
   /** The handler appends what is wrong. */

@@ -3,6 +3,7 @@ import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import {
   schedulerConfiguration,
   type ForcedGc,
+  type RegionRules,
   type SchedulerSettings,
   type StateReads,
   type UploadCollector,
@@ -25,6 +26,7 @@ interface SchedulerHandlersDeps {
   readonly pool: WorkerPool;
   readonly reads: StateReads;
   readonly settings: SchedulerSettings;
+  readonly rules: RegionRules;
   readonly gc: ForcedGc;
   readonly uploads: Pick<UploadCollector, 'collectNow'>;
 }
@@ -80,6 +82,11 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
     const { configuration, omittedSafeguards } = await CONFIGURATION_BODY.read(request);
     const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas, omittedSafeguards);
     return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
+  }
+
+  async retireRule({ path }: ApiRequest): Promise<Reply> {
+    if (!(await this.#deps.rules.retire(path['name'] ?? ''))) throw schedulerError('RULE_NOT_FOUND');
+    return empty();
   }
 
   async collectGarbage(): Promise<Reply> {

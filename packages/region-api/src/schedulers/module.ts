@@ -3,7 +3,7 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import type { SchedulerConfiguration } from '@steppe/domain';
 import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
-import { ForcedGc, SchedulerSettings, StateReads, UploadCollector } from '@steppe/region/internal';
+import { ForcedGc, RegionRules, SchedulerSettings, StateReads, UploadCollector } from '@steppe/region/internal';
 import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { EvalBroker, WorkerPool } from '@steppe/scheduler/di';
 import { Leadership, StateStore } from '@steppe/state/di';
@@ -27,6 +27,7 @@ export const schedulersModule = new ContainerModule(({ bind }) => {
       pool: WorkerPool,
       reads: StateReads,
       settings: SchedulerSettings,
+      rules: RegionRules,
       gc: ForcedGc,
       uploads: UploadCollector,
     },

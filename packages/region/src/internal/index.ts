@@ -9,6 +9,7 @@ export { BindingRules } from '../auth-methods/binding-rules.js';
 export { AUTH_METHOD_EVENTS, BINDING_RULE_EVENTS } from '../auth-methods/events.js';
 export { LoginTokens, subjectOf } from '../auth-methods/login-tokens.js';
 export type { Claims } from '../auth-methods/mapped-claims.js';
+export { REGION_RULES, RegionRules } from '../contributions/region-rules.js';
 export { EVENT_CURSORS } from '../events/subscribers/event-cursors.js';
 export { EventSubscriptions } from '../events/subscribers/event-subscriptions.js';
 export { createJobReader } from '../jobs/job-reader.js';

@@ -4,7 +4,7 @@ import { AgentClock, LeaveRequests, serverDir, StatusPing } from '@steppe/agent-
 import { AgentConfig } from '@steppe/config/di';
 import { EventSubscriber } from '@steppe/extension';
 import { Membership } from '@steppe/gossip/di';
-import { HealthWatch, ServerClocks, StateReads, UploadReplica } from '@steppe/region/internal';
+import { HealthWatch, ServerClocks, StateReads, UploadReplica, RegionRules } from '@steppe/region/internal';
 import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
@@ -154,7 +154,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(OrphanedData),
-    { state: StateStore, subscribers: many(EventSubscriber), logger: namedLogger('nomad') },
+    { state: StateStore, subscribers: many(EventSubscriber), rules: RegionRules, logger: namedLogger('nomad') },
     (deps) => new OrphanedData(deps),
   );
   bind(Startable).toService(OrphanedData);

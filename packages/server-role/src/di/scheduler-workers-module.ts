@@ -2,7 +2,7 @@ import { Reloadable } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
 import { PlacementRule } from '@steppe/extension';
 import { SchedulerThreads } from '@steppe/region';
-import { EvaluationRouter, LeaderPause, LeaderSchedulingClient } from '@steppe/region/internal';
+import { EvaluationRouter, LeaderPause, LeaderSchedulingClient, RegionRules } from '@steppe/region/internal';
 import { ServerHost } from '@steppe/region-api/di';
 import { Clock, many, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
 import { waitForMicrotasks } from '@steppe/runtime/internal';
@@ -93,7 +93,13 @@ export const schedulerWorkersModule = new ContainerModule(({ bind, rebind }) => 
   bind(Reloadable).toService(SchedulerReload);
   provide(
     bind(EvaluationRouter),
-    { ...SCHEDULER_DEPS, threads: SchedulerThreads, state: StateStore, leadership: Leadership },
+    {
+      ...SCHEDULER_DEPS,
+      regionRules: RegionRules,
+      threads: SchedulerThreads,
+      state: StateStore,
+      leadership: Leadership,
+    },
     (deps) => new EvaluationRouter(deps),
   );
   const builtIn = new Set<SchedulerContribution>();

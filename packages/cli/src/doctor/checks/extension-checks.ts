@@ -4,7 +4,7 @@ import { eachServer, isServer, settingsOf, type Check, type Finding } from './ch
 const SAME =
   'Give every server the same extension blocks and versions, and restart those that you change. Until then, rules and routes depend on which server leads or answers.';
 const LOAD =
-  'Add the extension to its configuration, and restart it; during an upgrade, upgrade it. If you have removed the extension on purpose, the data does no harm: pass -skip=extensions.data.';
+  'Add the extension to its configuration, and restart it; during an upgrade, upgrade it. If you have removed the extension on purpose, retire each rule with `steppe operator api -X DELETE /v1/steppe/rule/NAME`, because jobs are refused without it. Other data does no harm: pass -skip=extensions.data.';
 
 export const EXTENSION_CHECKS: readonly Check[] = [
   {

@@ -115,7 +115,7 @@ const SELF = object({
   }),
   extensions: list(object({ Name: text, Version: text })),
   stats: object({
-    orphaned: object({ tables: text, cursors: text }),
+    orphaned: object({ tables: text, cursors: text, rules: text }),
     client: object({ node_id: text }),
     serf: object({ encrypted: text }),
     'steppe.exposure': object({ public_addresses: text, open_addresses: text }),
@@ -171,6 +171,7 @@ export async function readSettings(
     orphaned: [
       ...labelled('table', stats.orphaned.tables),
       ...labelled('cursor of subscriber', stats.orphaned.cursors),
+      ...labelled('rule', stats.orphaned.rules),
     ],
     publicAddresses: itemsOf(stats['steppe.exposure'].public_addresses),
     openAddresses: itemsOf(stats['steppe.exposure'].open_addresses),
