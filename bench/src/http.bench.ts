@@ -35,8 +35,8 @@ async function loopDelayMs(target: Target, pathOf: (n: number) => string): Promi
   return delayMs;
 }
 
-async function measuredDelayMs({ url }: Target): Promise<number> {
-  const { Gauges } = (await (await fetch(`${url}/v1/metrics`)).json()) as {
+async function measuredDelayMs({ url, headers = {} }: Target): Promise<number> {
+  const { Gauges } = (await (await fetch(`${url}/v1/metrics`, { headers })).json()) as {
     readonly Gauges: readonly { readonly Name: string; readonly Value: number }[];
   };
   return (Gauges.find(({ Name }) => Name.endsWith('event_loop_delay_p99_seconds'))?.Value ?? Number.NaN) * 1_000;

@@ -12,6 +12,8 @@ scrape_configs:
     metrics_path: /v1/metrics
     params:
       format: [prometheus]
+    authorization:
+      credentials_file: steppe.token
     tls_config:
       ca_file: ca.pem
       cert_file: global-cli-nomad.pem
@@ -25,6 +27,8 @@ scrape_configs:
     metrics_path: /v1/metrics
     params:
       format: [prometheus]
+    authorization:
+      credentials_file: steppe.token
     tls_config:
       ca_file: ca.pem
       cert_file: global-cli-nomad.pem

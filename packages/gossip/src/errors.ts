@@ -14,6 +14,8 @@ export type GossipErrorDetail =
   | { readonly code: 'GOSSIP_NAME_TAKEN'; readonly member: string; readonly address: string; readonly isAlive: boolean }
   /** A key operation failed on some members. Message: `<n>/<total> nodes reported failure`. */
   | { readonly code: 'KEYRING_OPERATION_FAILED'; readonly failed: number; readonly total: number }
+  /** The guard of the keyring refuses to give up a key. Message: its reason. */
+  | { readonly code: 'KEYRING_KEY_NEEDED' }
   /** A key is not valid base64. */
   | { readonly code: 'KEYRING_KEY_INVALID' }
   /** The tags do not fit into the node metadata. Message: `Encoded length of tags exceeds limit of 512 bytes`. */

@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
+import { isLocalPeer } from '@steppe/runtime/internal';
 import { SimClock } from '@steppe/testing';
 import { noMetrics, SystemClock } from '@steppe/runtime';
 import { Secret } from '@steppe/values';
@@ -6,7 +7,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import { Dialler } from './client/dialler.js';
 import type { RefusalReason } from './errors.js';
-import { greetDialler, isLocal } from './handshake/listener-handshake.js';
+import { greetDialler } from './handshake/listener-handshake.js';
 import { nodeKeyOf, type NodeKeys } from './handshake/node-proof.js';
 import { securityNow, type RpcSecurity } from './handshake/security.js';
 import { CallMeter } from './session/call-meter.js';
@@ -449,7 +450,7 @@ describe('authentication', () => {
       ['127.0.0.1.example', '10.0.0.5', false],
       [undefined, undefined, false],
     ])('a peer at %s that connected to %s is local: %s', (remoteAddress, localAddress, expected) => {
-      expect(isLocal({ remoteAddress, localAddress })).toBe(expected);
+      expect(isLocalPeer({ remoteAddress, localAddress })).toBe(expected);
     });
   });
 

@@ -4,7 +4,7 @@ import { defineRpcStream, rpcStreamEndpoint } from '@steppe/rpc';
 import { deriveClientKey } from '@steppe/rpc/internal';
 import { eventually } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { secretOf, startServerAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
+import { secretOf, startDevAgent, startWorkerAgent, type TestAgent } from '../kit/test-agent.js';
 import { fetchRpcAddress, UntrustedNode } from './untrusted-node.js';
 
 const [KEY, NEXT_KEY] = [1, 2].map((byte) => new Secret(Buffer.alloc(32, byte).toString('base64'))) as [Secret, Secret];
@@ -37,10 +37,12 @@ const connected = (name: string): Promise<string> =>
 
 beforeAll(async () => {
   const tokens = { agent: 'agent { policy = "read" }', node: 'node { policy = "read" }' };
-  server = await startServerAgent({ tokens, settings: { server: { encrypt: KEY } } });
+  server = await startDevAgent({ tokens, settings: { server: { encrypt: KEY } } });
   address = await fetchRpcAddress(server);
   const client = { servers: [address], key: deriveClientKey(KEY) };
-  worker = await startWorkerAgent({ tokens, settings: { name: 'worker', client } });
+  const key = [KEY, NEXT_KEY].map((each) => deriveClientKey(each).reveal()).join(',');
+  const readConfig = async () => withSettings(worker.config, { client: { key } });
+  worker = await startWorkerAgent({ tokens, settings: { name: 'worker', client }, readConfig });
   node = new UntrustedNode(address, { clientKeys: () => [client.key] });
   await node.register();
   await node.serve([
@@ -108,22 +110,22 @@ test('a node cannot send scripts, cookies or redirects from the origin of a serv
   }
 });
 
-test('a reload gives a worker the key of a rotated keyring', async () => {
-  const late: TestAgent = await startWorkerAgent({
-    tokens: {},
-    settings: {
-      name: 'late',
-      client: { servers: [address], key: deriveClientKey(new Secret('AAAAAAAAAAAAAAAAAAAAAA==')) },
-    },
-    readConfig: async () => withSettings(late.config, { client: { key: deriveClientKey(NEXT_KEY) } }),
-  });
-  try {
-    const body = JSON.stringify({ Key: NEXT_KEY.reveal() });
-    expect((await server.request('/v1/agent/keyring/rotate', { method: 'PUT', token: 'root', body })).status).toBe(200);
-    await eventually(async () => expect(late.log.join('')).toContain('the client key of this agent'));
-    await late.agent.reload();
-    await eventually(async () => expect((await late.request('/v1/nodes', { token: 'root' })).status).toBe(200));
-  } finally {
-    await late.stop();
-  }
+test('a key stays until every node has another one, which a reload can give it', async () => {
+  const change = (operation: string, key: Secret) =>
+    server.request(`/v1/agent/keyring/${operation}`, {
+      method: 'PUT',
+      token: 'root',
+      body: JSON.stringify({ Key: key.reveal() }),
+    });
+  const refusal = { status: 409, text: expect.stringMatching(/would lock out .*worker.*client\.key/) };
+  expect(await change('rotate', NEXT_KEY)).toMatchObject(refusal);
+  expect((await server.request('/v1/agent/keyring/list', { token: 'root' })).text).not.toContain(NEXT_KEY.reveal());
+  for (const operation of ['install', 'use']) expect((await change(operation, NEXT_KEY)).status).toBe(200);
+  expect(await change('remove', KEY)).toMatchObject(refusal);
+
+  await worker.agent.reload();
+  // This node reports no keys, like one of an earlier release.
+  await eventually(async () => expect((await change('rotate', NEXT_KEY)).text).toContain(`key: ${node.id}. `));
+  await server.request(`/v1/node/${node.id}/purge`, { method: 'PUT', token: 'root' });
+  expect((await change('rotate', NEXT_KEY)).status).toBe(200);
 });

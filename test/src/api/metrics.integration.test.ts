@@ -154,16 +154,19 @@ test('all readers in a collection interval get the same metrics, in every form',
   await agent.stop();
 });
 
-test('require_acl keeps the metrics from callers without agent:read, and warns without ACLs', async () => {
-  const settings = { telemetry: { requireAcl: true, prometheusMetrics: true } };
+test('with ACLs, metrics need agent:read unless require_acl is false', async () => {
+  const settings = { telemetry: { prometheusMetrics: true } };
   const tokens = { scraper: 'agent { policy = "read" }', reader: 'namespace "*" { policy = "read" }' };
-  const [guarded, open] = await Promise.all([startServerAgent({ settings, tokens }), startServerAgent({ settings })]);
+  const [guarded, open] = await Promise.all([
+    startServerAgent({ settings, tokens }),
+    startServerAgent({ settings: { telemetry: { requireAcl: false } }, tokens }),
+  ]);
   try {
     for (const path of ['/v1/metrics', '/v1/metrics?format=prometheus']) {
       const replies = await Promise.all(['scraper', 'reader', ''].map((token) => guarded.request(path, { token })));
       expect(replies.map(({ status }) => status)).toEqual([200, 403, 403]);
     }
-    expect(open.log.join('')).toContain('telemetry.require_acl has no effect');
+    expect((await open.request('/v1/metrics')).status).toBe(200);
   } finally {
     await Promise.all([guarded.stop(), open.stop()]);
   }

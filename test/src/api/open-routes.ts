@@ -16,7 +16,6 @@ export const OPEN_ROUTES: readonly string[] = [
   '/v1/join/enroll',
   '/v1/join/renew',
   '/v1/join/status/:id',
-  '/v1/metrics',
   '/v1/openapi.json',
   '/v1/operator/license',
   '/v1/operator/utilization',

@@ -4,6 +4,7 @@ import { EtcdCluster, HAS_ETCD } from '@steppe/state/testing';
 import { eventually, ownLoopbackNetwork, skipUnless } from '@steppe/testing';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { CLUSTER_KEY } from '../kit/agent-config.js';
 import { Cluster } from '../kit/cluster.js';
 import { newCa, startIssuer, startNode, type Machine } from './issuing-agents.js';
 
@@ -31,7 +32,7 @@ skipUnless(
     cluster.onStop(() => etcd.stop());
     await etcd.start();
     const common = `acl { enabled = true } server {
-      client_introduction { enforcement = "strict" }
+      encrypt = "${CLUSTER_KEY}"
       state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} } }
     }`;
     leader = await startIssuer(cluster, ca, {

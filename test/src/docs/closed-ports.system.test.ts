@@ -74,7 +74,6 @@ skipUnless(
 
     const metrics = `curl -sk -o /dev/null -w '%{http_code}' https://203.0.113.11:4646/v1/metrics`;
     await reader.on('outsider', metrics, '403');
-    await reader.on('client', metrics, '200');
   });
 
   test('are restored when another program deletes the rules', async () => {

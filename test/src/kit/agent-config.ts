@@ -6,6 +6,9 @@ import { fileURLToPath } from 'node:url';
 export const CLUSTER_KEY = Buffer.alloc(32, 5).toString('base64');
 export const CLIENT_KEY = deriveClientKey(new Secret(CLUSTER_KEY)).reveal();
 
+/** Lets the workers of a test register without an introduction, also with ACLs. A later block can change that. */
+export const ANY_NODE = 'server { client_introduction { enforcement = "warn" } }';
+
 interface AgentLocation {
   readonly name: string | undefined;
   readonly host: string;
@@ -35,6 +38,7 @@ export function serverConfig(settings: ServerSettings): string {
   return `
     region = "${region}"
     enable_debug = true
+    ${ANY_NODE}
     server {
       enabled = true
       encrypt = "${CLUSTER_KEY}"

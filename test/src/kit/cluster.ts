@@ -1,7 +1,7 @@
 import { createTempDirectory, deferCleanup, killProcessesIn } from '@steppe/testing';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { serverConfig, workerConfig, type ServerSettings, type WorkerSettings } from './agent-config.js';
+import { ANY_NODE, serverConfig, workerConfig, type ServerSettings, type WorkerSettings } from './agent-config.js';
 import { BuiltAgent, type AgentOptions, type LaunchOptions } from './built-agent.js';
 
 export interface ClusterOptions {
@@ -9,7 +9,7 @@ export interface ClusterOptions {
   readonly directory?: string;
   /** Options for all built agents. Their own `config` is added to this one; their other options take precedence. */
   readonly defaults?: LaunchOptions;
-  /** Whether built agents have ACLs, which `start` bootstraps. */
+  /** Whether built agents have ACLs, which `start` bootstraps. Their workers need no introduction. */
   readonly hasAcl?: boolean;
 }
 
@@ -41,7 +41,7 @@ export class Cluster {
   /** Adds an agent without starting it. */
   add(options: AgentOptions = {}): BuiltAgent {
     const { defaults, hasAcl = false } = this.#options;
-    const acl = hasAcl ? 'acl { enabled = true }' : '';
+    const acl = hasAcl ? `acl { enabled = true } ${ANY_NODE}` : '';
     const config = [acl, defaults?.config, options.config].join('\n').trim();
     const agent = new BuiltAgent(this.directory, { ...defaults, ...options, ...(config !== '' && { config }) });
     this.#agents.push(agent);

@@ -2,7 +2,7 @@ import type { AgentHost } from '@steppe/agent';
 import { loadAgentConfig } from '@steppe/config';
 import { eventually, ownLoopbackHost } from '@steppe/testing';
 import { join } from 'node:path';
-import { locationConfig } from './agent-config.js';
+import { ANY_NODE, locationConfig } from './agent-config.js';
 import type { Cluster } from './cluster.js';
 import { startEmbeddedAgent, type EmbeddedAgent } from './embedded-agent.js';
 import { ObservedClock } from './observed-clock.js';
@@ -39,7 +39,7 @@ const CLIENT = `client {
 
 /** Starts a server that leads its region. */
 export async function embedServer(cluster: Cluster, text: string, options?: StartOptions): Promise<ConfiguredAgent> {
-  const started = await embedAgent(cluster, [SERVER_ROLE, text], options);
+  const started = await embedAgent(cluster, [SERVER_ROLE, ANY_NODE, text], options);
   await eventually(async () => {
     if (!(await started.json<string>('/v1/status/leader'))) throw new Error('no leader');
   });

@@ -46,7 +46,7 @@ const LOOPBACK: Layer = {
   limits: { httpMaxConnsPerClient: 0 },
   advertise: { http: '127.0.0.1', rpc: '127.0.0.1', serf: '127.0.0.1' },
 };
-const SERVER: Layer = { server: { enabled: true, bootstrapExpect: 1 } };
+const SERVER: Layer = { server: { enabled: true, bootstrapExpect: 1, clientIntroduction: { enforcement: 'warn' } } };
 const CLIENT: Layer = { client: { enabled: true } };
 
 /** Starts an agent with both roles, like `-dev`. */
@@ -67,7 +67,9 @@ export const startWorkerAgent = (options: TestAgentOptions = {}): Promise<TestAg
 
 async function start(kind: readonly Layer[], options: TestAgentOptions, app: App): Promise<TestAgent> {
   const { tokens = {} } = options;
-  const acl: Layer = options.tokens === undefined ? {} : { acl: { enabled: true, tokenMinExpirationTtlMs: 1 } };
+  // With ACLs, even development agents would need a key to join each other.
+  const acl: Layer =
+    options.tokens === undefined ? {} : { acl: { enabled: true, tokenMinExpirationTtlMs: 1 }, insecure: true };
   const layers = [LOOPBACK, ...kind, options.settings ?? {}, acl];
   const merged = layers.reduce(withSettings, { ...defaultAgentConfig(), devMode: true });
   // Port zero is not valid in a configuration, so it is set afterwards.

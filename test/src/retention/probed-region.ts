@@ -3,6 +3,7 @@ import { equal } from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { newCa, writeTlsFiles } from '../certificates/issuing-agents.js';
+import { CLUSTER_KEY } from '../kit/agent-config.js';
 import { Cluster } from '../kit/cluster.js';
 import { AgentApi } from './agent-api.js';
 import { findSupervisor, installProbe, type ProbedProcess } from './probed-program.js';
@@ -37,7 +38,7 @@ export class ProbedRegion {
       `${shared}
       advertise { rpc = "${host}:${port}" }
       server {
-        enabled = true bootstrap_expect = 1 scheduler_threads = false
+        enabled = true bootstrap_expect = 1 scheduler_threads = false encrypt = "${CLUSTER_KEY}"
         min_heartbeat_ttl = "200ms" heartbeat_grace = "4m"
         ${serverBlock}
       }`,

@@ -180,7 +180,7 @@ test('a server pings every keep_alive_interval, and drops a node after connectio
 
 test('start_join beside server_join must succeed', async () => {
   const nobody = ownLoopbackHost();
-  await expect(embedServer(cluster, `server { start_join = ["${nobody}"] }`)).rejects.toThrow(
+  await expect(embedServer(cluster, `insecure = true server { start_join = ["${nobody}"] }`)).rejects.toThrow(
     `failed to join ${nobody}`,
   );
 });
@@ -189,7 +189,10 @@ test.each([
   'retry_join = ["HOST"] retry_max = 3 retry_interval = "9ms"',
   'server_join { retry_join = ["HOST"] retry_max = 3 retry_interval = "9ms" }',
 ])('a server with %s retries at once, and then gives up', async (text) => {
-  const { log } = await embedAgent(cluster, [SERVER_ROLE, `server { ${text.replace('HOST', ownLoopbackHost())} }`]);
+  const { log } = await embedAgent(cluster, [
+    SERVER_ROLE,
+    `insecure = true server { ${text.replace('HOST', ownLoopbackHost())} }`,
+  ]);
   await eventually(() => expect(log.join()).toContain('max join retry exhausted, exiting: attempts=3'));
   expect(log.join().match(/retry_ms=\d\b/g)).toHaveLength(2);
 });
@@ -202,8 +205,8 @@ test('gossip_profile sets how often members gossip', async () => {
 });
 
 test('a server with rejoin_after_leave finds its pool again without addresses', async () => {
-  const stays = await embedServer(cluster, 'region = "a" server { gossip_profile = "local" }');
-  const text = 'region = "b" server { gossip_profile = "local" rejoin_after_leave = true }';
+  const stays = await embedServer(cluster, 'insecure = true region = "a" server { gossip_profile = "local" }');
+  const text = 'insecure = true region = "b" server { gossip_profile = "local" rejoin_after_leave = true }';
   const leaves = await embedServer(cluster, `${text} server { start_join = ["${stays.host}"] }`);
   await leaves.agent.leave({ signal: AbortSignal.timeout(120_000) });
   const back = await embedServer(cluster, text, { host: leaves.host });

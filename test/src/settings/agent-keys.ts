@@ -190,7 +190,7 @@ const OF_EVERY_AGENT: readonly SettingRow[] = [
   api('metrics.integration')(
     'telemetry',
     'require_acl',
-    'require_acl keeps the metrics from callers without agent:read, and warns without ACLs',
+    'with ACLs, metrics need agent:read unless require_acl is false',
   ),
   testedIn('test/src/login/jwt-login.system.test.ts')(
     'acl',

@@ -119,7 +119,8 @@ async function whenReady(url: string, { acl, client }: AgentConfig, log: readonl
     const { status, body } = await sendRequest(`${url}/v1/status/leader`, {});
     return status === 200 && body !== '';
   });
-  const token = acl.enabled ? (await ask<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' })).SecretID : '';
+  const token =
+    acl.enabled === true ? (await ask<{ SecretID: string }>('/v1/acl/bootstrap', { method: 'PUT' })).SecretID : '';
   const hasReadyNode = async (): Promise<boolean> =>
     (await ask<{ Status: string }[]>('/v1/nodes', { token })).some(({ Status }) => Status === 'ready');
   if (client.enabled) await until('ready node', hasReadyNode);

@@ -98,12 +98,19 @@ export class HttpApi implements Startable, Reloadable {
   /** The routes on the Express app, which a program can serve itself while the agent is not running. */
   readonly #routes: MountedApi;
   readonly #listener: HttpListener | undefined;
+  #tls: TlsSettings | undefined;
 
   constructor({ config, identity, listens }: HttpApiOptions, deps: HttpApiDeps) {
     const { clock, metrics, gate, errors, errorTables, targets, relay, relayHandler, audit } = deps;
     const logger = rateLimitedLogger(deps.logger, clock);
     const responseHeaders = validHeaders(config.httpApiResponseHeaders);
-    const options = { responseHeaders, aclEnabled: config.acl.enabled };
+    this.#tls = tlsSettings(config);
+    const options = {
+      responseHeaders,
+      aclEnabled: config.acl.enabled === true,
+      isLocalOnly: config.acl.enabled === undefined,
+      verifiesClients: () => this.#tls?.verifyClient === true,
+    };
     const meter = new OperationMeter({ metrics, clock });
     const originOf = (contribution: object): string | undefined => deps.added?.originOf(contribution);
     const added = new AddedRoutes(options, { originOf, clock, logger, startLogger: deps.logger });
@@ -175,7 +182,7 @@ export class HttpApi implements Startable, Reloadable {
       {
         hosts: config.addresses.http.split(/\s+/),
         port: config.ports.http,
-        tls: tlsSettings(config),
+        tls: this.#tls,
         maxConnectionsPerClient: config.limits.httpMaxConnsPerClient,
         maxConnections: totalConnections(config.limits.httpMaxConnsPerClient),
         handshakeTimeoutMs: config.limits.httpsHandshakeTimeoutMs,
@@ -234,7 +241,9 @@ export class HttpApi implements Startable, Reloadable {
 
   /** Applies new TLS settings to new connections; the ports stay open. */
   async reload(config: AgentConfig): Promise<void> {
-    await this.#listener?.reloadTls(tlsSettings(config));
+    const tls = tlsSettings(config);
+    await this.#listener?.reloadTls(tls);
+    this.#tls = tls;
   }
 }
 

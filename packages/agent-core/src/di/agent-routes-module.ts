@@ -84,7 +84,7 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
     bind(UiRoutes),
     { config: AgentConfig, host: AgentHost, entries: ConsoleEntries },
     ({ config: { acl, region, ui }, host: { consoleFolder }, entries }) =>
-      new UiRoutes(ui.enabled ? consoleFolder : undefined, { aclEnabled: acl.enabled, region, entries }),
+      new UiRoutes(ui.enabled ? consoleFolder : undefined, { aclEnabled: acl.enabled === true, region, entries }),
   );
   bind(HttpRouteContribution).toService(UiRoutes);
 });

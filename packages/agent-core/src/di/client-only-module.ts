@@ -34,7 +34,7 @@ export const clientOnlyModule = new ContainerModule(({ bind, rebind }) => {
     ({ config: { acl }, rpc, client, clock, logger }) =>
       new ClientTokenResolver(
         {
-          aclEnabled: acl.enabled,
+          aclEnabled: acl.enabled === true,
           tokenTtlMs: acl.tokenTtlMs,
           policyTtlMs: acl.policyTtlMs,
           roleTtlMs: acl.roleTtlMs,

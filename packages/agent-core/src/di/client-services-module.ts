@@ -27,6 +27,7 @@ import { InstalledVersion } from '../identity/installed-version.js';
 import { ClientDeparture } from '../leave/client-departure.js';
 import { LeaveRequests } from '../leave/leave-requests.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
+import { ClientKeys } from '../rpc/client-keys.js';
 import { AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
 
 /** The Task API, the drain on shutdown, and the health, metrics and usage of the node. */
@@ -37,7 +38,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
       relayHandler: context.get(RelayedRequestHandler),
       mounted: context.get(MountedRoutes),
       // Resolved on use, because the client runtime depends on this service.
-      resolver: () => (acl.enabled ? context.get(TokenResolver) : undefined),
+      resolver: () => (acl.enabled === true ? context.get(TokenResolver) : undefined),
       isLive: (id) =>
         context
           .get(ClientRuntime)
@@ -99,6 +100,7 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
       );
     },
   }));
+  provide(bind(Fingerprinter), { keys: ClientKeys }, ({ keys }) => keys.fingerprinter);
   bind(HealthCheck).toService(KnownServersCheck);
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new RegionCheck(client));
   provide(bind(HealthCheck), { client: ClientRuntime }, ({ client }) => new HeartbeatCheck(client));

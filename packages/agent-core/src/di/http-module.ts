@@ -33,7 +33,9 @@ import { AddedServices } from './wiring/added-services.js';
 
 /** The HTTP API: authorization, errors, forwarding and the audit log. */
 export const httpModule = new ContainerModule(({ bind }) => {
-  provide(bind(TokenResolverOptions), { config: AgentConfig }, ({ config }) => ({ aclEnabled: config.acl.enabled }));
+  provide(bind(TokenResolverOptions), { config: AgentConfig }, ({ config }) => ({
+    aclEnabled: config.acl.enabled === true,
+  }));
   provide(bind(DefaultHttpErrorMapper), { tables: many(ErrorTable) }, ({ tables }) => new TableErrorMapper(tables));
   bind(ErrorTable).toConstantValue(AGENT_ERRORS);
   bind(HttpErrorMapper).toService(DefaultHttpErrorMapper);

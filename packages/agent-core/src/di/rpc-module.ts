@@ -1,11 +1,13 @@
 import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { AgentConfig } from '@steppe/config/di';
 import { RpcClientOptions, RpcSecurity, RpcSelf } from '@steppe/rpc/di';
+import { Secret } from '@steppe/values';
 import { ContainerModule } from 'inversify';
+import { randomBytes } from 'node:crypto';
 import { AdmissionRequests } from '../closed-ports/admission-requests.js';
 import { ClientKeys } from '../rpc/client-keys.js';
+import { staysAlone } from '../rpc/lone-server.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
-import { SecurityWarnings } from '../rpc/security-warnings.js';
 import { TlsMonitor } from '../tls/tls-monitor.js';
 import { AgentIdentity, LocalMember, Reloadable } from './tokens.js';
 
@@ -31,25 +33,15 @@ export const rpcModule = new ContainerModule(({ bind }) => {
   provide(
     bind(RpcSecurity),
     { config: AgentConfig, certificates: RpcCertificates, clientKeys: ClientKeys, membership: optional(LocalMember) },
-    ({ config: { insecure, server }, certificates, clientKeys, membership }) => ({
-      insecure,
+    ({ config, certificates, clientKeys, membership }) => ({
+      insecure: config.insecure,
+      ownKey: staysAlone(config) ? new Secret(randomBytes(32).toString('base64')) : undefined,
       tls: () => certificates.current,
       // A server uses the current keys of the gossip pool. Client agents may still have the key in their configuration.
-      clusterKeys: () => membership?.localKeys() ?? (server.encrypt.isEmpty ? [] : [server.encrypt]),
+      clusterKeys: () => membership?.localKeys() ?? [config.server.encrypt],
       clientKeys: () => clientKeys.current,
     }),
   );
-  provide(
-    bind(SecurityWarnings),
-    {
-      config: AgentConfig,
-      membership: optional(LocalMember),
-      logger: namedLogger('agent'),
-    },
-    ({ config, ...deps }) => new SecurityWarnings(config, deps),
-  );
-  bind(Startable).toService(SecurityWarnings);
-  bind(Reloadable).toService(SecurityWarnings);
   provide(
     bind(AdmissionRequests),
     { config: AgentConfig, certificates: RpcCertificates, clock: Clock, logger: namedLogger('agent.ports') },

@@ -57,6 +57,8 @@ export { NodeRenewCertificate, StatusJoinEndpoint } from '../rpc/certificate-met
 export { checkReplaceable, readPem, replaceCaFile, replacePem } from '../certificates/pem-files.js';
 export { proxyAgent } from '../proxy/proxy-agent.js';
 export { Reloader } from '../reload/reloader.js';
+export { clientKeyId, CLIENT_KEYS_ATTRIBUTE } from '../rpc/client-keys.js';
+export { keyringFile, NO_CLUSTER_KEY, staysAlone } from '../rpc/lone-server.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
 export { findUndecodableTlsFiles, validateTls } from '../tls/validate-tls.js';
 export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';

@@ -27,7 +27,7 @@ export function firstSteps(agent: Agent, config: AgentConfig, certificate: Certi
   // A client agent can list the members only while it reaches a server.
   const status = agent.identity.roles.server ? 'members' : 'self';
   const requests = [curl('health', false), curl(`${status}?pretty`), curl('monitor?log_level=debug&plain=true')];
-  const isOpen = !config.tls.http && !config.acl.enabled;
+  const isOpen = !config.tls.http && config.acl.enabled !== true;
   // With this name, `nomad alloc logs` refuses the certificates of nodes, and so sends them no token.
   const role = `server.${agent.identity.region}.nomad`;
   const serverName = certificate?.checkHost(role) === undefined ? endpoint.serverName : role;
@@ -73,7 +73,7 @@ function variables({ host, port, serverName }: Endpoint, { identity }: Agent, co
     ...(tls.http && tls.verifyHttpsClient
       ? ['# NOMAD_CLIENT_CERT and NOMAD_CLIENT_KEY: the files of "steppe tls cert create -cli"']
       : []),
-    ...(acl.enabled
+    ...(acl.enabled === true
       ? [`# NOMAD_TOKEN: your ACL token${bootstraps ? '; if the region has none yet, run "steppe acl bootstrap"' : ''}`]
       : []),
   ];
@@ -86,7 +86,7 @@ function curlCommand(endpoint: Endpoint, { tls, acl }: AgentConfig, path: string
     ...(tls.http && tls.caFile !== '' ? ['--cacert "$NOMAD_CACERT"'] : []),
     ...(tls.http && tls.verifyHttpsClient ? ['--cert "$NOMAD_CLIENT_CERT" --key "$NOMAD_CLIENT_KEY"'] : []),
     ...(serverName === undefined ? [] : [`--connect-to ${quoted(`::${bracketHost(host)}:`)}`]),
-    ...(acl.enabled && needsToken ? ['-H "X-Nomad-Token: $NOMAD_TOKEN"'] : []),
+    ...(acl.enabled === true && needsToken ? ['-H "X-Nomad-Token: $NOMAD_TOKEN"'] : []),
     quoted(`${urlOf(tls.http, serverName ?? host, port)}/v1/agent/${path}`),
   ].join(' ');
 }

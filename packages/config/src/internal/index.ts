@@ -29,3 +29,4 @@ export { consulSettings, consulUrl } from '../schema/consul-settings.js';
 export type { ConsulSettings } from '../schema/consul-settings.js';
 export type { VaultSettings } from '../schema/vault-settings.js';
 export { opensslCiphers } from '../validate/cipher-suites.js';
+export { introductionEnforcement } from '../validate/client-introduction.js';

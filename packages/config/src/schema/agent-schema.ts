@@ -147,7 +147,8 @@ const server = {
   raft_snapshot_interval: noEffect(duration('0s', { reload: true, wireText: true, nullByDefault: true })),
   raft_trailing_logs: noEffect(int(0, { reload: true, nullByDefault: true })),
   client_introduction: block({
-    enforcement: string('warn', { oneOf: ['none', 'warn', 'strict'] }),
+    /** Default: `strict` with ACLs, otherwise `warn`. */
+    enforcement: string('', { oneOf: ['none', 'warn', 'strict'] }),
     default_identity_ttl: duration('5m'),
     max_identity_ttl: duration('30m'),
   }),
@@ -299,7 +300,7 @@ const client = {
 const tls = {
   http: bool({ wire: 'EnableHTTP', reload: true }),
   rpc: bool({ wire: 'EnableRPC', reload: true }),
-  verify_server_hostname: bool({ reload: true }),
+  verify_server_hostname: nullableBool(true, { reload: true }),
   verify_https_client: bool({ reload: true }),
   ca_file: string('', { wire: 'CAFile', reload: true }),
   cert_file: string('', { reload: true }),
@@ -321,8 +322,8 @@ const telemetry = {
   in_memory_collection_interval: duration('10s', { wireText: true, min: 1 }),
   in_memory_retention_period: noEffect(duration('1m', { wireText: true, min: 1 })),
   prometheus_metrics: bool(),
-  /** Steppe only: `/v1/metrics` requires `agent:read`. */
-  require_acl: bool({ wire: false }),
+  /** Steppe only: with ACLs, `/v1/metrics` requires `agent:read`. */
+  require_acl: nullableBool(true, { wire: false }),
   publish_allocation_metrics: bool(),
   publish_node_metrics: bool(),
   disable_hostname: bool(),
@@ -417,14 +418,15 @@ export const AGENT_SCHEMA = {
   disable_update_check: noEffect(nullableBool(false)),
   disable_anonymous_signature: noEffect(bool()),
   http_api_response_headers: stringMap({ wire: 'HTTPAPIResponseHeaders' }),
-  /** Steppe only: allows unauthenticated traffic between agents on different machines. */
-  insecure: bool({ wire: false }),
+  /** Steppe only: a server without a cluster key accepts gossip, and without TLS also RPC, from everybody. */
+  insecure: nullableBool(false, { wire: false }),
   /** Steppe only: closes the agent's ports to hosts that do not need them. */
   close_ports: bool({ wire: false }),
   server: block(server),
   client: block(client),
   acl: block({
-    enabled: bool(),
+    /** `false` opens the API to other hosts, but never overrides a `true` of another source. */
+    enabled: { ...bool(), default: undefined },
     token_ttl: duration('30s'),
     policy_ttl: duration('30s'),
     role_ttl: duration('30s'),

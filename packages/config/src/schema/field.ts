@@ -35,7 +35,8 @@ export interface SecretField extends FieldBase {
 /** A boolean that later sources can only switch on. */
 export interface BoolField extends FieldBase {
   readonly kind: 'bool';
-  readonly default: boolean;
+  /** With `undefined`, readers can tell an absent setting from `false`. */
+  readonly default: boolean | undefined;
   /** Whether the only other spellings are the strings `true`, `false`, `1` and `0`. */
   readonly isStrict?: boolean;
 }
@@ -157,7 +158,7 @@ export type FieldValue<F> = F extends StringField
   : F extends SecretField
     ? Secret
     : F extends BoolField | NullableBoolField
-      ? boolean
+      ? boolean | (F extends { readonly default: undefined } ? undefined : never)
       : F extends NullableIntField
         ? number | undefined
         : F extends IntField | DurationField | SizeField

@@ -44,7 +44,7 @@ function problemOf(value: unknown, field: Field): string | undefined {
       return isKnown(value, field.oneOf) ? undefined : mustBe(`one of ${field.oneOf?.join(', ')}`, value);
     case 'bool':
     case 'nullableBool':
-      return typeof value === 'boolean' ? undefined : mustBe('true or false', value);
+      return typeof value === 'boolean' || value === field.default ? undefined : mustBe('true or false', value);
     case 'int':
     case 'duration':
     case 'size':

@@ -6,6 +6,7 @@ import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import { defaultOf, fieldName, type Block, type Field, type FreeField, type FreeForm } from '../schema/field.js';
 import { isDeepStrictEqual } from 'node:util';
 import { VAULT_IDENTITY_SETTINGS, vaultIdentitySettings } from '../schema/vault-identity-settings.js';
+import { introductionEnforcement } from '../validate/client-introduction.js';
 
 /** Words that Go names write in capitals. */
 const INITIALISMS = new Set([
@@ -49,7 +50,8 @@ export interface VersionWire {
  */
 export function encodeAgentConfig(config: AgentConfig, build: VersionWire): Wire {
   const { version, metadata, revision = '' } = build;
-  const encoded = encodeBlock(config, AGENT_SCHEMA) as Record<string, unknown>;
+  const clientIntroduction = { ...config.server.clientIntroduction, enforcement: introductionEnforcement(config) };
+  const encoded = encodeBlock({ ...config, server: { ...config.server, clientIntroduction } }, AGENT_SCHEMA);
   const logFile = config.logFile;
   return {
     ...encoded,
@@ -104,6 +106,8 @@ function encodeField(value: unknown, field: Field): unknown {
       return redactUrlCredentials(value as string);
     case 'secret':
       return value;
+    case 'bool':
+      return value === true;
     case 'nullableInt':
       return value ?? null;
     case 'duration': {

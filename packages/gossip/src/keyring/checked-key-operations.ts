@@ -1,10 +1,13 @@
 import type { Secret } from '@steppe/values';
 import type { Logger } from '@steppe/runtime';
-import type { KeyQueries, PoolKeyReply } from '../serf/key-queries.js';
+import { bytesOf, type KeyQueries, type PoolKeyReply } from '../serf/key-queries.js';
 import type { KeyOperations, KeyringReply } from './key-operations.js';
+import type { LocalKeyring } from './local-keyring.js';
 
 export interface CheckedKeyOperationsDeps {
   readonly queries: KeyQueries;
+  /** Its guard is asked first, so that a refused change leaves all members as they are. */
+  readonly keyring?: LocalKeyring | undefined;
   readonly logger: Logger;
 }
 
@@ -29,10 +32,13 @@ export class CheckedKeyOperations implements KeyOperations {
   }
 
   async remove(key: Secret): Promise<KeyringReply> {
+    const { keyring } = this.#deps;
+    keyring?.checkRemaining(keyring.keys.filter((each) => each === keyring.primary || !each.equals(bytesOf(key))));
     return this.#checkReply('remove', await this.#deps.queries.remove(key));
   }
 
   async rotate(key: Secret): Promise<KeyringReply> {
+    this.#deps.keyring?.checkRemaining([bytesOf(key)]);
     await this.#deps.queries.rotate(key);
     return this.list();
   }

@@ -79,3 +79,10 @@ test('a full keyring takes no further key', () => {
   expect(full.install(full.primary)).toBe('done');
   expect(() => full.install(Buffer.alloc(16))).toThrow('limited to 256 keys');
 });
+
+test('a guard keeps a key whose removal another member asks for', () => {
+  const [primary, needed] = [Buffer.alloc(16, 1), Buffer.alloc(16, 2)];
+  const ring = new LocalKeyring([primary, needed], { guard: (remaining) => `${remaining.length} is too few` });
+  expect(() => ring.remove(needed)).toThrow('1 is too few');
+  expect([ring.remove(Buffer.alloc(16, 3)), ring.keys]).toEqual(['done', [primary, needed]]);
+});

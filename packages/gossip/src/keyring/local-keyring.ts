@@ -1,3 +1,5 @@
+import { Secret } from '@steppe/values';
+import { gossipError } from '../errors.js';
 import { KEY_BYTES, noKeyStorage, type KeyStorage } from './key-storage.js';
 
 /** Every key is tried on each packet of a stranger. A rotation needs two. */
@@ -13,7 +15,11 @@ export type KeyChangeResult =
   | 'requested key is not in the keyring'
   | 'removing the primary key is not allowed';
 
+/** Returns a reason to keep more keys than these. */
+export type KeyGuard = (remaining: readonly Secret[]) => string | undefined;
+
 export interface LocalKeyringDeps {
+  readonly guard?: KeyGuard | undefined;
   /** Stores every change before it takes effect. By default, keys are lost when the process ends. */
   readonly store?: KeyStorage;
 }
@@ -25,17 +31,19 @@ export interface LocalKeyringDeps {
 export class LocalKeyring {
   #keys: readonly Buffer[];
   readonly #store: KeyStorage;
+  readonly #guard: KeyGuard | undefined;
   readonly #listeners = new Set<() => void>();
 
   /**
    * @param keys - raw keys of 16, 24 or 32 bytes, the primary key first; duplicates are dropped. The bytes are copied
    * @throws RangeError for an empty list or an invalid key size
    */
-  constructor(keys: readonly Uint8Array[], { store = noKeyStorage }: LocalKeyringDeps = {}) {
+  constructor(keys: readonly Uint8Array[], { store = noKeyStorage, guard }: LocalKeyringDeps = {}) {
     if (keys.length === 0) throw new RangeError('a keyring has at least one key');
     if (!keys.every((key) => KEY_BYTES.has(key.length))) throw new RangeError('key size must be 16, 24 or 32 bytes');
     this.#keys = keys.map((key) => Buffer.from(key)).filter((key, i, all) => all.findIndex(same(key)) === i);
     this.#store = store;
+    this.#guard = guard;
   }
 
   get primary(): Buffer {
@@ -73,12 +81,20 @@ export class LocalKeyring {
     return 'done';
   }
 
-  /** Removes a key. Succeeds if the key is not installed. @throws as {@link install} */
+  /** Removes a key. Succeeds if the key is not installed. @throws KEYRING_KEY_NEEDED, and as {@link install} */
   remove(key: Uint8Array): KeyChangeResult {
     if (this.primary.equals(key)) return 'removing the primary key is not allowed';
     const rest = this.#keys.filter((other) => !other.equals(key));
+    this.checkRemaining(rest);
     if (rest.length < this.#keys.length) this.#change(rest);
     return 'done';
+  }
+
+  /** Asks the guard if an installed key is not among these. @throws KEYRING_KEY_NEEDED */
+  checkRemaining(remaining: readonly Buffer[]): void {
+    if (this.#keys.every((key) => remaining.some(same(key)))) return;
+    const reason = this.#guard?.(toBase64(remaining).map((key) => new Secret(key)));
+    if (reason !== undefined) throw gossipError({ code: 'KEYRING_KEY_NEEDED' }, reason);
   }
 
   /** Calls `listener` after each change. @returns a function that unsubscribes it */

@@ -1,4 +1,4 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
 import { closedPort, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
@@ -207,4 +207,17 @@ describe('keys', () => {
     await expect(keyring.remove(key(9))).resolves.toMatchObject({ numNodes: 1 });
     expect(JSON.stringify(logger.lines)).not.toContain(key(9).reveal());
   });
+});
+
+test('a closed pool reads no datagrams', async () => {
+  const readers = new Set<string>();
+  const socket = createSocket('udp4').unref();
+  for (const name of ['closed', 'open']) {
+    const metrics = { ...noMetrics, incrCounter: jest.fn() };
+    const { pool } = await startPool(name === 'closed' ? { closure: 'no key' } : {}, { metrics });
+    metrics.incrCounter.mockImplementation(() => readers.add(name));
+    await new Promise((resolve) => socket.send('hello', pool.port, '127.0.0.1', resolve));
+  }
+  await eventually(() => expect([...readers]).toEqual(['open']));
+  socket.close();
 });

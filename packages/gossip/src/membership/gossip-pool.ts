@@ -4,7 +4,7 @@ import type { Clock, Logger, Metrics, Phase, Random, Startable } from '@steppe/r
 import { LoopLag } from '@steppe/runtime/internal';
 import { KeyringFile, noKeyStorage } from '../keyring/key-storage.js';
 import type { KeyOperations } from '../keyring/key-operations.js';
-import type { LocalKeyring } from '../keyring/local-keyring.js';
+import type { KeyGuard, LocalKeyring } from '../keyring/local-keyring.js';
 import { openLocalKeyring } from '../keyring/open-local-keyring.js';
 import { CheckedKeyOperations } from '../keyring/checked-key-operations.js';
 import type { MemberlistTiming } from '../memberlist/options.js';
@@ -34,13 +34,17 @@ export interface GossipPoolOptions {
   /** Base64 key. Without it, encryption is off unless the keyring file contains keys. */
   readonly encryptKey?: Secret;
   /** File that stores the keys across restarts. Without it, they are only kept in memory. */
-  readonly keyringFile?: string;
+  readonly keyringFile?: string | undefined;
   /** File that stores the known members across restarts. Without it, they are forgotten. */
   readonly snapshotFile?: string;
   /** Rejoins the pool of the snapshot even after a deliberate departure. Default: no. */
   readonly rejoinAfterLeave?: boolean;
   /** While this returns a reason, the member exchanges its state with nobody, and so cannot join a pool. */
   readonly isolation?: () => string | undefined;
+  /** The reason for which the member has nothing to do with others, and ignores all that it receives. */
+  readonly closure?: string | undefined;
+  /** Returns a reason for which these keys must not be the only ones. It is also asked if another member removes a key. */
+  readonly keyGuard?: KeyGuard;
 }
 
 export interface GossipPoolDeps {
@@ -76,10 +80,11 @@ export class GossipPool implements Membership, Startable {
   constructor(options: GossipPoolOptions, deps: GossipPoolDeps) {
     this.#options = options;
     this.#deps = deps;
-    const { encryptKey, keyringFile } = options;
+    const { encryptKey, keyringFile, keyGuard } = options;
     this.#localKeyring = openLocalKeyring(
       encryptKey,
       keyringFile === undefined ? noKeyStorage : new KeyringFile(keyringFile),
+      keyGuard,
     );
     this.#pruned = new ExpiringMap(PRUNED_LIMITS, deps);
     this.#lag = new LoopLag({ clock: deps.clock, onLag: (ms) => this.#serf?.noteLoopLag(ms) });
@@ -87,7 +92,8 @@ export class GossipPool implements Membership, Startable {
 
   /** @throws GOSSIP_LISTEN_FAILED, GOSSIP_TAGS_TOO_LARGE */
   async start(): Promise<void> {
-    const { name, host, port, advertiseHost, tags, timing, encryptKey, snapshotFile, isolation } = this.#options;
+    const { name, host, port, advertiseHost, tags, timing, encryptKey, snapshotFile, isolation, closure } =
+      this.#options;
     const { clock, random, logger, metrics, memberGuard } = this.#deps;
     if (encryptKey !== undefined && this.#localKeyring?.toBase64()[0] !== encryptKey.reveal()) {
       logger.warn('WARNING: keyring exists but -encrypt given, using keyring', {
@@ -95,9 +101,10 @@ export class GossipPool implements Membership, Startable {
         fix: 'after a key rotation, put the new key into the configuration; otherwise delete the file to use the configured key',
       });
     }
+    if (closure !== undefined) logger.warn(closure);
     const transport = new NetTransport(
-      { host, port, streamIdleMs: timing.tcpTimeoutMs },
-      { clock, logger, metrics, isolation },
+      { host, port, streamIdleMs: timing.tcpTimeoutMs, ignoresDatagrams: closure !== undefined },
+      { clock, logger, metrics, isolation: () => closure ?? isolation?.() },
     );
     const serf = new Serf(
       {
@@ -127,7 +134,7 @@ export class GossipPool implements Membership, Startable {
     });
     await serf.start();
     this.#serf = serf;
-    this.#keyOperations = new CheckedKeyOperations({ queries: serf.keyQueries, logger });
+    this.#keyOperations = new CheckedKeyOperations({ queries: serf.keyQueries, keyring: this.#localKeyring, logger });
     this.#lag.start();
     this.#notifyListeners();
   }
@@ -190,7 +197,7 @@ export class GossipPool implements Membership, Startable {
   }
 
   stats(): Readonly<Record<string, string>> {
-    return this.#running().stats();
+    return { ...this.#running().stats(), ...(this.#options.closure !== undefined && { closed: 'true' }) };
   }
 
   onDidChange(listener: () => void): () => void {

@@ -212,7 +212,7 @@ export class KeyQueries {
 }
 
 /** @throws KEYRING_KEY_INVALID */
-function bytesOf(key: Secret): Uint8Array {
+export function bytesOf(key: Secret): Buffer {
   const text = key.reveal();
   if (!BASE64.test(text)) throw gossipError({ code: 'KEYRING_KEY_INVALID' }, 'illegal base64 data in the key');
   return Buffer.from(text, 'base64');

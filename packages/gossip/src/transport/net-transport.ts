@@ -14,6 +14,8 @@ export interface NetTransportOptions {
   readonly port: number;
   /** Streams are aborted after this idle time. Default: 10,000, memberlist's TCP timeout on a LAN. */
   readonly streamIdleMs?: number;
+  /** Default false. */
+  readonly ignoresDatagrams?: boolean;
   /** Maximum number of open streams from peers. Further ones are closed unread. Default: 1,024. */
   readonly maxInboundStreams?: number;
   /**
@@ -62,6 +64,7 @@ export class NetTransport implements Transport {
     this.#family = family === 6 ? 6 : 4;
     this.#options = {
       streamIdleMs: DEFAULT_STREAM_IDLE_MS,
+      ignoresDatagrams: false,
       maxInboundStreams: DEFAULT_MAX_INBOUND_STREAMS,
       maxInboundStreamsPerSource: DEFAULT_MAX_INBOUND_STREAMS_PER_SOURCE,
       ...options,
@@ -184,7 +187,7 @@ export class NetTransport implements Transport {
       lookup: (target, _, callback) => this.#resolveReachable(target, callback),
     });
     socket.on('message', (bytes, { address, port: from }) => {
-      handlers.onPacket(bytes, { host: unmapped(address), port: from });
+      if (!this.#options.ignoresDatagrams) handlers.onPacket(bytes, { host: unmapped(address), port: from });
     });
     return new Promise((resolve, reject) => {
       socket.once('error', (error) => {

@@ -18,6 +18,8 @@ const PUBLIC = 'read open';
 interface Setting {
   readonly aclEnabled?: boolean;
   readonly hasToken?: boolean;
+  readonly isLocalOnly?: boolean;
+  readonly verifiesClients?: boolean;
   readonly responseHeaders?: ReplyHeaders;
   readonly socket?: BrowserRequest['socket'];
 }
@@ -29,6 +31,9 @@ const REBOUND = { ...BROWSER, host: 'other.example:4646' };
 const allow = (origin: string, rest: ReplyHeaders = {}): Setting => ({
   responseHeaders: { 'Access-Control-Allow-Origin': origin, ...rest },
 });
+const localOnly = (socket: BrowserRequest['socket']): Setting => ({ isLocalOnly: true, socket });
+const REMOTE = { remoteAddress: '10.0.0.2', localAddress: '10.0.0.1' };
+const OWN = { ...REMOTE, remoteAddress: '10.0.0.1' };
 
 test.each<[string, IncomingHttpHeaders, Setting, string]>([
   ['a program', {}, {}, ALL],
@@ -60,14 +65,25 @@ test.each<[string, IncomingHttpHeaders, Setting, string]>([
   ['a configured name', { ...REBOUND, 'sec-fetch-site': 'none' }, allow('http://other.example:4646'), ALL],
   ['a private name', { host: 'box.local:4646', origin: 'http://box.local:4646' }, {}, ALL],
   ['a name on a network', { ...REBOUND, 'sec-fetch-site': 'none' }, { socket: { localAddress: '10.0.0.1' } }, ALL],
+  ['another host', { 'x-forwarded-for': '127.0.0.1' }, { ...localOnly(REMOTE), hasToken: true }, ''],
+  ['the machine at its own address', {}, localOnly(OWN), ALL],
+  ['a name rebound to that address', { ...REBOUND, 'sec-fetch-site': 'none' }, localOnly(OWN), 'open'],
+  ['a Unix socket', {}, localOnly({ localAddress: undefined }), ALL],
+  ['a peer that has reset its connection', {}, localOnly({}), ''],
+  ['a peer that has gone', {}, localOnly({ localAddress: undefined, destroyed: true }), ''],
+  ['a client certificate', {}, { ...localOnly({ ...REMOTE, authorized: true }), verifiesClients: true }, ALL],
+  ['a certificate that was not demanded', {}, localOnly({ ...REMOTE, authorized: true }), ''],
+  ['a connection without the demanded certificate', {}, { ...localOnly(REMOTE), verifiesClients: true }, ''],
 ])('%s', (_, given, setting, expected) => {
-  const { aclEnabled = false, hasToken = false, responseHeaders = {} } = setting;
-  const guard = new OriginGuard({ aclEnabled, responseHeaders });
+  const { aclEnabled = false, hasToken = false, responseHeaders = {}, isLocalOnly = false } = setting;
+  const verifiesClients = (): boolean => setting.verifiesClients === true;
+  const guard = new OriginGuard({ aclEnabled, responseHeaders, isLocalOnly, verifiesClients });
   const socket = { localAddress: '127.0.0.1', localPort: 4_646, ...setting.socket };
   const headers = { host: '127.0.0.1:4646', ...given };
   const call = { token: hasToken ? new Secret('x') : undefined };
   const allowed = Object.entries(ROUTES).filter(
-    ([, { method, ...route }]) => guard.check({ method, headers, socket }, route, call) === undefined,
+    ([, { method, ...route }]) =>
+      guard.check({ method, headers, socket }, { ...route, path: '/v1/a' }, call) === undefined,
   );
   expect(allowed.map(([name]) => name).join(' ')).toBe(expected);
 });

@@ -1,3 +1,4 @@
+import { isLocalPeer } from '@steppe/runtime/internal';
 import type { IncomingHttpHeaders, IncomingMessage, ServerResponse } from 'node:http';
 import { isIP } from 'node:net';
 import type { StatusError } from '../errors/error-table.js';
@@ -11,8 +12,12 @@ import type { AnyHttpRoute } from '../routing/route.js';
 export interface OriginGuardOptions {
   /** Without ACLs any string is accepted as a token, so tokens prove nothing. */
   readonly aclEnabled: boolean;
-  /** `http_api_response_headers`, whose CORS headers name the origins that the operator trusts. */
+  /** `http_api_response_headers`, for every reply of a route. Its CORS headers name the origins that the operator trusts. */
   readonly responseHeaders: ReplyHeaders;
+  /** Whether only this machine may use the API, because nothing authenticates callers. Default false. */
+  readonly isLocalOnly?: boolean;
+  /** Whether the agent demands client certificates at the moment. Their holders count as authenticated. */
+  readonly verifiesClients?: () => boolean;
 }
 
 export interface BrowserRequest extends Pick<IncomingMessage, 'method' | 'headers'> {
@@ -23,27 +28,43 @@ export interface BrowserRequest extends Pick<IncomingMessage, 'method' | 'header
     readonly localAddress?: string | undefined;
     readonly localPort?: number | undefined;
     readonly encrypted?: boolean;
+    readonly authorized?: boolean;
+    readonly destroyed?: boolean;
   };
 }
 
-type GuardedRoute = Pick<AnyHttpRoute, 'acl' | 'mutates' | 'confidential'>;
+type GuardedRoute = Pick<AnyHttpRoute, 'path' | 'acl' | 'mutates' | 'confidential'>;
 
 /** Names that nobody can register in the public DNS: single labels, and those below reserved domains. */
 const PRIVATE_NAME = /^[^.]+\.?$|\.(localhost|localdomain|local|internal|home\.arpa|consul)\.?$/;
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
+/** What load balancers, Consul, Vault and other agents need. These routes hold no data, or demand a credential of their own. */
+const FOR_ALL_HOSTS: ReadonlySet<string> = new Set([
+  '/v1/agent/health',
+  '/v1/status/leader',
+  '/v1/status/peers',
+  '/v1/join/ca',
+  '/v1/join/enroll',
+  '/v1/join/renew',
+  '/v1/join/status/:id',
+  '/v1/steppe/admission',
+  '/.well-known/jwks.json',
+  '/.well-known/openid-configuration',
+]);
 
 /**
- * Protects against cross-site request forgery and DNS rebinding. Without a token, a page of another origin can neither
+ * Keeps other hosts from an API without authentication, and protects against cross-site request forgery and DNS rebinding. Without a token, a page of another origin can neither
  * change anything nor read confidential data.
  */
 export class OriginGuard {
-  readonly #aclEnabled: boolean;
+  readonly #options: OriginGuardOptions;
   readonly #allowedOrigin: string;
   readonly #allowedMethods: readonly string[];
 
-  constructor({ aclEnabled, responseHeaders }: OriginGuardOptions) {
+  constructor(options: OriginGuardOptions) {
+    const { responseHeaders } = options;
     const configured = new Map(Object.entries(responseHeaders).map(([name, value]) => [name.toLowerCase(), value]));
-    this.#aclEnabled = aclEnabled;
+    this.#options = options;
     this.#allowedOrigin = configured.get('access-control-allow-origin')?.trim() ?? '';
     this.#allowedMethods = configured.get('access-control-allow-methods')?.match(/[^\s,]+/g) ?? [];
   }
@@ -51,12 +72,21 @@ export class OriginGuard {
   /** The error to reject a request with; `undefined` if it may proceed. */
   check(request: BrowserRequest, route: GuardedRoute, call: Pick<ApiCall, 'token'>): StatusError | undefined {
     const { headers, method } = request;
-    if (!isFromBrowser(headers) || (this.#aclEnabled && call.token !== undefined)) return undefined;
+    if (this.#isStranger(request) && !FOR_ALL_HOSTS.has(route.path)) return apiError('OTHER_HOST_REFUSED');
+    if (!isFromBrowser(headers) || (this.#options.aclEnabled && call.token !== undefined)) return undefined;
     const reads = isRead(route, method);
     const isPublic = reads && route.confidential !== true;
     if (!(isPublic && route.acl === undefined) && this.#isDnsRebinding(request)) return apiError('HOST_REFUSED');
     if (isPublic || isSameOrigin(request, route) || this.#isTrusted(request, reads)) return undefined;
     return apiError('ORIGIN_REFUSED');
+  }
+
+  #isStranger({ socket }: BrowserRequest): boolean {
+    const { isLocalOnly = false, verifiesClients } = this.#options;
+    if (!isLocalOnly || isLocalPeer(socket)) return false;
+    // A TCP socket loses its addresses when it closes.
+    const isUnixSocket = (socket.remoteAddress ?? socket.localAddress) === undefined && socket.destroyed !== true;
+    return !isUnixSocket && !(socket.authorized === true && verifiesClients?.() === true);
   }
 
   /** A named origin may do everything. `*` allows reads, and the methods in `Access-Control-Allow-Methods`. */
@@ -66,11 +96,12 @@ export class OriginGuard {
   }
 
   /**
-   * Detects DNS rebinding: a public host name that connects directly to a loopback port. A proxy has a port of its own,
+   * Detects DNS rebinding: a public host name that connects directly to a port that only this machine may use. A proxy has a port of its own,
    * and TLS would fail for a foreign name.
    */
   #isDnsRebinding({ headers, socket }: BrowserRequest): boolean {
-    if (socket.encrypted === true || !LOOPBACK.test(socket.localAddress ?? '')) return false;
+    const isPrivatePort = this.#options.isLocalOnly === true || LOOPBACK.test(socket.localAddress ?? '');
+    if (socket.encrypted === true || !isPrivatePort) return false;
     const url = urlOf(`http://${headers.host ?? ''}`);
     if (url === undefined || Number(url.port || 80) !== socket.localPort) return false;
     const { hostname, origin } = url;

@@ -18,7 +18,12 @@ export const HTTP_ERRORS = {
   },
   HOST_REFUSED: {
     status: 403,
-    text: 'Permission denied: a browser reached a loopback address through a public host name (possible DNS rebinding); use localhost, or set this origin as Access-Control-Allow-Origin in http_api_response_headers',
+    text: 'Permission denied: a browser reached its own machine through a public host name (possible DNS rebinding); use localhost, or set this origin as Access-Control-Allow-Origin in http_api_response_headers',
+  },
+  /** The text fits into the close frame of a WebSocket. */
+  OTHER_HOST_REFUSED: {
+    status: 403,
+    text: 'Permission denied: other hosts need acl { enabled = true } on this agent, or acl { enabled = false } to let anybody in',
   },
   REPLY_UNWRITABLE: { status: 500, text: (reason: string) => `failed to send the response: ${reason}` },
   AGENT_NOT_RUNNING: { status: 503, level: 'warn', text: (state: string) => `the agent ${state}` },

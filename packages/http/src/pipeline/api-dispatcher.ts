@@ -7,7 +7,7 @@ import { HTTP_METRICS } from '../metrics.js';
 import type { RequestPipeline } from './request-pipeline.js';
 import { apiError } from '../errors/api-error.js';
 import { corsHeaders, isPreflight } from '../access/cors.js';
-import { hasAmbientToken, OriginGuard } from '../access/origin-guard.js';
+import { hasAmbientToken, OriginGuard, type OriginGuardOptions } from '../access/origin-guard.js';
 import { isCanonical, redirectTarget, redirectTo } from '../routing/redirect.js';
 import type { HostApp } from '../hosting/host-app.js';
 import { exposeRoute } from '../hosting/matched-route.js';
@@ -22,13 +22,6 @@ import { Query } from '../request/query.js';
 import { RequestSignals } from '../request/request-signals.js';
 import { routeFor, type PathMatch, type RouteTable } from '../routing/route-table.js';
 import type { WebSocketCalls } from '../socket/web-socket-calls.js';
-
-export interface ApiDispatcherOptions {
-  /** `http_api_response_headers`: added to every reply of a route, including errors. */
-  readonly responseHeaders: ReplyHeaders;
-  /** `acl.enabled`. */
-  readonly aclEnabled: boolean;
-}
 
 export interface ApiDispatcherDeps {
   readonly table: RouteTable;
@@ -48,7 +41,7 @@ interface SendOptions extends WriteOptions {
  * handler.
  */
 export class ApiDispatcher {
-  readonly #options: ApiDispatcherOptions;
+  readonly #options: OriginGuardOptions;
   readonly #deps: ApiDispatcherDeps;
   readonly #hasResponseHeaders: boolean;
   readonly #origins: OriginGuard;
@@ -57,7 +50,7 @@ export class ApiDispatcher {
   readonly #labels: ReadonlyMap<string, MetricLabels>;
   #batch: ReplyBatch | undefined;
 
-  constructor(options: ApiDispatcherOptions, deps: ApiDispatcherDeps) {
+  constructor(options: OriginGuardOptions, deps: ApiDispatcherDeps) {
     this.#options = options;
     this.#hasResponseHeaders = Object.keys(options.responseHeaders).length > 0;
     this.#origins = new OriginGuard(options);

@@ -14,7 +14,7 @@ export function aclContract({ acl }: AgentConfig, contract: AclContract): RouteC
     commonParameters: true,
     validateFirst: true,
     parameters: (): undefined => {
-      if (!acl.enabled) throw aclError('ACL_DISABLED');
+      if (acl.enabled !== true) throw aclError('ACL_DISABLED');
     },
   });
 }

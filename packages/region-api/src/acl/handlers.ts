@@ -28,6 +28,8 @@ interface AclHandlersDeps {
   readonly reads: StateReads;
   readonly state: StateStore;
   readonly bootstrap: AclBootstrap;
+  /** Whether a caller with this address is neither on a server nor known to have a certificate. */
+  readonly isStranger: (address: string) => boolean;
   readonly policies: AclPolicies;
   readonly roles: AclRoles;
   readonly tokens: AclTokens;
@@ -40,7 +42,7 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
   const roles = new RoleHandlers(deps);
   const tokens = new TokenHandlers(deps);
   return {
-    bootstrap: (request) => bootstrap(deps.bootstrap, request),
+    bootstrap: (request) => bootstrap(deps, request),
     explain: (request) => explain.handle(request),
     listPolicies: (request) => policies.listPolicies(request),
     listOwnPolicies: (request) => policies.listOwnPolicies(request),
@@ -64,7 +66,7 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
   };
 }
 
-async function bootstrap(service: AclBootstrap, request: ApiRequest): Promise<Reply> {
-  const { index, value } = await service.run(await BOOTSTRAP_BODY.read(request));
+async function bootstrap({ bootstrap: service, isStranger }: AclHandlersDeps, request: ApiRequest): Promise<Reply> {
+  const { index, value } = await service.run(await BOOTSTRAP_BODY.read(request), isStranger(request.callerAddress));
   return json(encodeAclToken(value), writeHeaders(index));
 }

@@ -2,6 +2,7 @@ import { AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative, serverDir } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AclResource } from '@steppe/extension';
+import { Membership } from '@steppe/gossip/di';
 import { MountedRoutes } from '@steppe/http/internal';
 import {
   AclBootstrap,
@@ -17,6 +18,7 @@ import {
   type BootstrapFiles,
 } from '@steppe/region/internal';
 import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { isLocalPeer } from '@steppe/runtime/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { msToNanoseconds } from '@steppe/values';
 import { ContainerModule } from 'inversify';
@@ -65,7 +67,7 @@ export const aclModule = new ContainerModule(({ bind }) => {
     bind(BootstrapRecord),
     { config: AgentConfig, identity: AgentIdentity, state: StateStore, clock: Clock, logger: namedLogger('nomad.acl') },
     ({ config, identity, ...deps }) => {
-      const hasBootstrap = config.acl.enabled && isAuthoritative(config, identity) && !isVolatile(config);
+      const hasBootstrap = config.acl.enabled === true && isAuthoritative(config, identity) && !isVolatile(config);
       return new BootstrapRecord(hasBootstrap ? bootstrapFilesOf(config) : undefined, deps);
     },
   );
@@ -100,8 +102,17 @@ export const aclModule = new ContainerModule(({ bind }) => {
       roles: AclRoles,
       tokens: AclTokens,
       oneTime: OneTimeTokens,
+      membership: Membership,
     },
-    ({ config: { acl, enableDebug }, ...deps }) => aclHandlers({ aclEnabled: acl.enabled, enableDebug, ...deps }),
+    ({ config: { acl, enableDebug, tls, addresses }, membership, ...deps }) => {
+      const isStranger = (address: string): boolean => {
+        const remoteAddress = address.replace(/^::ffff:/, '');
+        const ofServers = [...addresses.http.split(/\s+/), ...membership.members().map((member) => member.address)];
+        const isOnServer = ofServers.some((localAddress) => isLocalPeer({ remoteAddress, localAddress }));
+        return !isOnServer && !(tls.http && tls.verifyHttpsClient);
+      };
+      return aclHandlers({ aclEnabled: acl.enabled === true, enableDebug, isStranger, ...deps });
+    },
   );
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclPolicies);
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclRoles);

@@ -1,5 +1,6 @@
 import type { CertificateIssuer } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
+import { introductionEnforcement } from '@steppe/config/internal';
 import type { Membership } from '@steppe/gossip';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import type { LastBackup } from '@steppe/region/internal';
@@ -30,8 +31,8 @@ export class BackupHandlers implements HandlersOf<typeof BACKUPS_API> {
 
   async exportKeys(request: ApiRequest): Promise<Reply> {
     const { config, issuer, membership, endpoints, storage, state } = this.#deps;
-    const { acl, dns, tls, server, region, datacenter } = config();
-    if (!acl.enabled) throw backupError('BACKUP_KEYS_REFUSED', 'acl.enabled');
+    const { acl, dns, tls, region, datacenter } = config();
+    if (acl.enabled !== true) throw backupError('BACKUP_KEYS_REFUSED', 'acl.enabled');
     if (!tls.http) throw backupError('BACKUP_KEYS_REFUSED', 'tls.http');
     if (tls.caKeyFile === '') throw backupError('BACKUP_KEYS_REFUSED', 'tls.ca_key_file');
     // A server that lags behind would accept a deleted token.
@@ -45,7 +46,7 @@ export class BackupHandlers implements HandlersOf<typeof BACKUPS_API> {
       DNSNamespaces: dns.nodeNamespaces,
       Datacenter: datacenter,
       GossipKeys: membership.localKeys().map((each) => each.reveal()),
-      IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',
+      IntroductionEnforcement: introductionEnforcement(config()),
       Region: region,
       SingleServer: endpoints.isSingleServer,
       StateSecret: storage.secret?.reveal() ?? '',

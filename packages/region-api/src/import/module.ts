@@ -30,7 +30,7 @@ export const importModule = new ContainerModule(({ bind }) => {
       const options = {
         jobs,
         resources,
-        aclEnabled: acl.enabled,
+        aclEnabled: acl.enabled === true,
         limits: {
           minTtlNs: msToNanoseconds(acl.tokenMinExpirationTtlMs),
           maxTtlNs: msToNanoseconds(acl.tokenMaxExpirationTtlMs),

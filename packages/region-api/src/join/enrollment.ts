@@ -132,7 +132,7 @@ export class Enrollment {
         ? nodeNameRefusal(state, name, nodeId)
         : joinError('JOIN_TOKEN_BEFORE_PURGE');
     // Without ACLs, anybody could have restored a snapshot with a token of their own.
-    if (!this.#deps.config().acl.enabled) return joinError('JOIN_TOKEN_NEEDS_ACLS');
+    if (this.#deps.config().acl.enabled !== true) return joinError('JOIN_TOKEN_NEEDS_ACLS');
     const namesake = this.servers().find(({ member, region }) => member.name === `${name}.${region}`)?.member;
     return namesake === undefined || includesAddress(hosts, namesake.address)
       ? undefined

@@ -2,6 +2,7 @@ import { BUILD } from '@steppe/agent-core';
 import { issuingCaOf, type CertificateIssuer, type IssuingCa } from '@steppe/agent-core/internal';
 import { formatJoinToken, JOIN_TOKEN_BYTES, type AgentRole } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
+import { introductionEnforcement } from '@steppe/config/internal';
 import { encodeTimestamp } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { BootstrapRecord, JoinTokens, StateReads } from '@steppe/region/internal';
@@ -63,7 +64,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
     const asked = await TOKEN_BODY.read(request);
     const { role } = asked;
     const { address, outerAddress, pin, issuerPin: caPin } = await endpoints.find();
-    if (role === 'server' && !config().acl.enabled) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
+    if (role === 'server' && config().acl.enabled !== true) throw joinError('JOIN_TOKEN_NEEDS_ACLS');
     await this.#deps.status.ensureRegionId();
     const id = randomBytes(JOIN_TOKEN_BYTES.id).toString('hex');
     const secret = randomBytes(JOIN_TOKEN_BYTES.secret).toString('hex');
@@ -127,9 +128,9 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       from,
       request.noteEnrollment,
     );
-    const { acl, region, datacenter, server, tls } = config();
+    const { acl, region, datacenter, tls } = config();
     const reply = {
-      ACLEnabled: acl.enabled,
+      ACLEnabled: acl.enabled === true,
       CA: ca,
       Certificate: certificate,
       Datacenter: datacenter,
@@ -149,7 +150,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
         CAKey: secrets.caKey.reveal(),
         CertificateTTL: formatDurationMs(tls.certificateTtlMs),
         GossipKeys: secrets.gossipKeys.map((key) => key.reveal()),
-        IntroductionEnforcement: server.clientIntroduction.enforcement || 'warn',
+        IntroductionEnforcement: introductionEnforcement(config()),
         SingleServer: endpoints.isSingleServer,
         StateSecret: secrets.stateSecret.reveal(),
       }),

@@ -7,6 +7,7 @@ export const MEMBER_ERRORS = {
   PRUNE_INVALID: { status: 400, text: 'invalid prune value' },
   KEYRING_OPERATION_UNKNOWN: { status: 404, text: 'resource not found' },
   KEYRING_OPERATION_FAILED: { status: 500, level: 'warn', text: (reason: string) => reason },
+  KEYRING_KEY_NEEDED: { status: 409, text: (reason: string) => reason },
   KEY_ROTATION_STOPPED: { status: 500, level: 'warn', text: (reason: string) => reason },
 } as const satisfies ErrorTable;
 

@@ -1,4 +1,5 @@
 import type { AgentConfig } from '@steppe/config';
+import { introductionEnforcement } from '@steppe/config/internal';
 import { encodeNode, type Node } from '@steppe/domain';
 import { hasDiskPressure, isClientTerminal, isUnheard } from '@steppe/domain/internal';
 import { json, type ApiRequest, type Reply } from '@steppe/http';
@@ -143,8 +144,8 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
       ...value,
       exposures,
       hiddenExposures: value.exposures.length - exposures.length,
-      hasAcls: config.acl.enabled,
-      isStrict: config.server.clientIntroduction.enforcement.toLowerCase() === 'strict',
+      hasAcls: config.acl.enabled === true,
+      isStrict: introductionEnforcement(config) === 'strict',
     };
     return json(encodeNodeEviction(shown), { 'X-Nomad-Index': `${index}` });
   }

@@ -3,8 +3,8 @@ import { newAclId, parseResetIndex } from '@steppe/acl/internal';
 import type { AclToken } from '@steppe/domain';
 import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import type { Indexed, StateStore } from '@steppe/state';
-import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS } from '@steppe/state/internal';
+import { JOBS, type Indexed, type StateStore } from '@steppe/state';
+import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS, VARIABLES } from '@steppe/state/internal';
 import { decodeAsciiText, SteppeError, type Secret } from '@steppe/values';
 import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';
@@ -32,6 +32,7 @@ export interface AclBootstrapDeps {
 /** Far longer than any index in a reset file. */
 const MAX_RESET_FILE_BYTES = 4_096;
 const RESERVED = 'ACL bootstrap is reserved for "steppe init": repeat that command on the server';
+const IN_USE = 'this region has jobs or variables, so run "steppe acl bootstrap" on the machine of a server';
 
 /**
  * Creates the first management token. Creates another one if a reset file proves access to the leader's file system.
@@ -45,8 +46,12 @@ export class AclBootstrap {
     this.#deps = deps;
   }
 
-  /** @param secret - the secret that the operator chose. @throws ACL_REQUEST_INVALID, and what a transaction throws */
-  async run(secret: Secret | undefined): Promise<Indexed<AclToken>> {
+  /**
+   * @param secret - the secret that the operator chose
+   * @param isStranger - whether the caller may be anybody, who then gets only a region that has nothing to lose
+   * @throws ACL_REQUEST_INVALID, and what a transaction throws
+   */
+  async run(secret: Secret | undefined, isStranger = false): Promise<Indexed<AclToken>> {
     const { state, clock, logger } = this.#deps;
     const resetIndex = this.#resetIndex();
     const refusal = this.#refusalOfFirst(secret);
@@ -54,6 +59,8 @@ export class AclBootstrap {
       const doneAtIndex = tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex;
       if (doneAtIndex === undefined && refusal !== undefined)
         throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, refusal);
+      if (doneAtIndex === undefined && isStranger && tx.rows(JOBS).length + tx.rows(VARIABLES).length > 0)
+        throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, IN_USE);
       const token = bootstrapToken(
         { doneAtIndex, resetIndex, secret },
         { nowNs: nowNs(clock), newId: newAclId, isSecretTaken: (wanted) => isSecretTaken(tx, wanted) },

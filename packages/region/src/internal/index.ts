@@ -28,7 +28,7 @@ export { NodeOperations } from '../jobs/node-operations.js';
 export { pendingLaunchMs } from '../launches/launch-times.js';
 export { admittedPool } from '../nodes/admission/admission-rules.js';
 export { followsPurges } from '../nodes/admission/former-nodes.js';
-export { certificateKey, isEvicted } from '../nodes/eviction/certificate-keys.js';
+export { certificateKey, isEvicted, SERVER_CERTIFICATE } from '../nodes/eviction/certificate-keys.js';
 export type { EvictionReport } from '../nodes/eviction/node-evictions.js';
 export { NodeEvictions } from '../nodes/eviction/node-evictions.js';
 export { IntroductionTokens } from '../nodes/admission/introduction-tokens.js';

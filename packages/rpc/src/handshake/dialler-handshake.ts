@@ -7,7 +7,7 @@ import { HandshakeChannel } from './handshake-channel.js';
 import { decodeHello, encodeHello, objectOrEmpty, type Direction, type Hello } from './hello.js';
 import { answerListener } from './key-exchange.js';
 import { nodeKeyOf, proveNode } from './node-proof.js';
-import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
+import type { RpcAuthentication, RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
 import { quote, Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 
@@ -65,7 +65,7 @@ async function greet(
   channel.writeBytes(ours);
   const theirs = await channel.read();
   const hello = decodeHello(theirs.value);
-  checkAuthentication(hello, security);
+  checkAuthentication(hello, authentication);
   const { identity } = hello;
   if (identity.role !== 'server') throw new Refusal('role', 'it is not a server');
   if (identity.region !== region)
@@ -89,7 +89,7 @@ export function peerOf({ identity: { role, region, id }, authentication }: Hello
 }
 
 /** Both sides must use the same type of authentication, which prevents downgrade attacks. */
-export function checkAuthentication(hello: Hello, { authentication }: ConnectionSecurity): void {
+export function checkAuthentication(hello: Hello, authentication: RpcAuthentication): void {
   if (hello.authentication === authentication) return;
   const hint = authentication === 'none' && hello.authentication === 'cluster-key' ? KEY_HINT : '';
   throw new Refusal(

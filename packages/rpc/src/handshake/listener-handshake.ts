@@ -1,3 +1,4 @@
+import { isLocalPeer } from '@steppe/runtime/internal';
 import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { checkCertificate } from './peer-certificate.js';
@@ -10,6 +11,9 @@ import { checkNode, type NodeKeys } from './node-proof.js';
 import type { RpcIdentity, RpcPeerIdentity } from './peer-identity.js';
 import { quote, Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
+
+const NO_CREDENTIALS =
+  'and this agent has neither TLS nor a cluster key; servers need server.encrypt, or insecure = true to accept everybody';
 
 export interface ListenerHandshake {
   readonly self: RpcIdentity;
@@ -50,18 +54,20 @@ async function greet(
   socket: Socket,
   { self, security, nodeKeys, checkPeer, canStandBy }: ListenerHandshake,
 ): Promise<AcceptedPeer> {
-  const { authentication, tls, keys, insecure } = security;
+  const { tls, keys, insecure, hasOnlyOwnKey } = security;
   await channel.readPreface();
   const theirs = await channel.read();
   const hello = decodeHello(theirs.value);
   const { identity, direction, hasClientKey } = hello;
   if (tls !== undefined) checkCertificate(socket as TLSSocket, identity, tls);
-  if (authentication === 'none' && !insecure && !isLocal(socket)) {
-    throw new Refusal('remote', 'it is on another machine, and this agent has neither TLS nor a cluster key');
+  const authentication = hasOnlyOwnKey && hello.authentication === 'none' ? 'none' : security.authentication;
+  if (authentication === 'none' && !insecure) {
+    if (!isLocalPeer(socket)) throw new Refusal('remote', `it is on another machine, ${NO_CREDENTIALS}`);
+    if (hasOnlyOwnKey && identity.role !== 'client') throw new Refusal('role', `it is a server, ${NO_CREDENTIALS}`);
   }
   const ours = encodeHello({ identity: self, direction, authentication, hasClientKey: false, canStandBy });
   channel.writeBytes(ours);
-  checkAuthentication(hello, security);
+  checkAuthentication(hello, authentication);
   checkIdentity(hello, self);
   const transcript = transcriptOf(theirs.bytes, ours);
   if (authentication === 'cluster-key') await challengeDialler(channel, hello, keys, transcript);
@@ -89,21 +95,4 @@ function checkIdentity({ identity, direction }: Hello, self: RpcIdentity): void 
   if (direction === 'forward') return;
   if (identity.role !== 'client') throw new Refusal('role', 'only clients may open a reverse session');
   if (identity.id === '') throw new Refusal('protocol', 'it opened a reverse session without naming a node');
-}
-
-/**
- * Whether the peer runs on this machine: it connected over loopback, or its address is the local one that it connected
- * to.
- */
-export function isLocal({
-  remoteAddress,
-  localAddress,
-}: {
-  readonly remoteAddress?: string | undefined;
-  readonly localAddress?: string | undefined;
-}): boolean {
-  if (remoteAddress === undefined) return false;
-  return (
-    remoteAddress === localAddress || remoteAddress === '::1' || /^(::ffff:)?127\.\d+\.\d+\.\d+$/.test(remoteAddress)
-  );
 }

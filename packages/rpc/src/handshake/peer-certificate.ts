@@ -83,5 +83,9 @@ export function checkCertificateNames(
   if (names.some((name) => name.startsWith('cli.'))) {
     throw new Refusal('role', `the certificate is for the command line, not for a ${role}; ${fix}`);
   }
-  if (role === 'server' || isNameNeeded) throw new Refusal('role', `the certificate is not for a ${role}; ${fix}`);
+  if (role === 'server') throw new Refusal('role', `the certificate is not for a server; ${fix}`);
+  if (isNameNeeded) {
+    const line = 'or give the servers tls { verify_server_hostname = false }';
+    throw new Refusal('role', `the certificate is not for a client; ${fix}, ${line}`);
+  }
 }

@@ -38,6 +38,11 @@ export interface RpcSecurity {
    * client keys of all its cluster keys, for the role `client` only.
    */
   readonly clientKeys?: () => readonly Secret[];
+  /**
+   * Without TLS and other keys: a key that only this process has, for its calls to itself. A peer without it can only be a
+   * client on the same machine.
+   */
+  readonly ownKey?: Secret | undefined;
   /** Without TLS and keys: also accepts peers on other machines, without authentication. */
   readonly insecure?: boolean;
 }
@@ -49,15 +54,32 @@ export interface ConnectionSecurity {
   readonly keys: readonly Secret[];
   readonly clientKeys: readonly Secret[];
   readonly insecure: boolean;
+  readonly hasOnlyOwnKey?: boolean;
 }
 
-export function securityNow({ tls, clusterKeys, clientKeys, insecure = false }: RpcSecurity): ConnectionSecurity {
+export function securityNow({
+  tls,
+  clusterKeys,
+  clientKeys,
+  ownKey,
+  insecure = false,
+}: RpcSecurity): ConnectionSecurity {
   const certificates = tls?.();
   if (certificates !== undefined) {
     return { authentication: 'certificate', tls: certificates, keys: [], clientKeys: [], insecure };
   }
   const [keys, ofClient] = [nonEmpty(clusterKeys?.()), nonEmpty(clientKeys?.())];
   const authentication = keys.length + ofClient.length > 0 ? 'cluster-key' : 'none';
+  if (authentication === 'none' && ownKey !== undefined) {
+    return {
+      authentication: 'cluster-key',
+      tls: undefined,
+      keys: [ownKey],
+      clientKeys: [],
+      insecure,
+      hasOnlyOwnKey: true,
+    };
+  }
   return { authentication, tls: undefined, keys, clientKeys: ofClient, insecure };
 }
 

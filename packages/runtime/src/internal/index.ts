@@ -67,6 +67,7 @@ export { findRemoteMount, listRemoteMounts, noteMounts } from '../files/remote-m
 export { askMount, listStuckMounts, requireMounts, requireMountsBelow } from '../files/mount-calls.js';
 export type { FileSystemFigures } from '../files/mount-calls.js';
 export { abandonLookups, lookUpHost, sharedLookup } from '../net/host-lookup.js';
+export { isLocalPeer } from '../net/local-peer.js';
 export { Duty } from '../lifecycle/duty.js';
 export { ProgressProbe } from '../lifecycle/progress-probe.js';
 export { DutyService } from '../lifecycle/duty-service.js';

@@ -3,9 +3,13 @@ import {
   FatalErrors,
   InstalledVersion,
   JoinResolver,
+  keyringFile,
   LocalMember,
   memberName,
+  NO_CLUSTER_KEY,
+  RpcCertificates,
   serverDir,
+  staysAlone,
 } from '@steppe/agent-core/internal';
 import { AgentAddresses, AgentIdentity, StatsSection } from '@steppe/agent-core/di';
 import { AgentConfig } from '@steppe/config/di';
@@ -14,7 +18,7 @@ import { isPublicAddress } from '@steppe/values/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
 import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { Clock, namedLogger, provide, Random, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { join } from 'node:path';
@@ -24,18 +28,30 @@ import { CopyCheck } from '../identity/copy-check.js';
 import { IdentityHold } from '../identity/identity-hold.js';
 import { RemovalCheck } from '../identity/removal-check.js';
 import { gossipTiming, joinSettings } from '../membership/gossip-settings.js';
+import { refuseLockout } from '../membership/key-holders.js';
 import { memberGuard } from '../membership/member-guard.js';
 import { RemovedServers } from '../membership/removed-servers.js';
 import { resolvingMembership } from '../membership/resolving-membership.js';
 import { isEmbedded, runsMember } from '../state/member-settings.js';
 
+const KeyGuard = token<NonNullable<GossipPoolOptions['keyGuard']>>('@steppe/server-role/KeyGuard');
+
 /** This server in the gossip pool. */
 export const membershipModule = new ContainerModule(({ bind }) => {
+  // The state is resolved on use, because it depends on the pool.
+  bind(KeyGuard).toDynamicValue(
+    (context) => (remaining) =>
+      context.get(RpcCertificates).current === undefined
+        ? refuseLockout(context.get(StateStore).snapshot(), remaining)
+        : undefined,
+  );
   provide(
     bind(GossipPoolOptions),
-    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, hold: IdentityHold },
-    ({ config, identity, addresses, hold }) => {
+    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, hold: IdentityHold, keyGuard: KeyGuard },
+    ({ config, identity, addresses, hold, keyGuard }) => {
       const { server, ports } = config;
+      const isAlone = staysAlone(config);
+      if (isAlone && !isEmbedded(config)) throw new Error(NO_CLUSTER_KEY);
       const directory = serverDir(config);
       const advertisesOuter =
         (addresses.gossipHost === config.advertise.outer || isPublicAddress(addresses.gossipHost)) &&
@@ -64,11 +80,12 @@ export const membershipModule = new ContainerModule(({ bind }) => {
         }),
         timing: gossipTiming(server.gossipProfile),
         rejoinAfterLeave: server.rejoinAfterLeave,
+        keyGuard,
+        closure: isAlone ? NO_CLUSTER_KEY : undefined,
+        keyringFile: keyringFile(config),
         isolation: () => hold.reason && 'this server is held back',
         ...(server.encrypt.isEmpty ? {} : { encryptKey: server.encrypt }),
-        ...(directory === undefined
-          ? {}
-          : { keyringFile: join(directory, 'serf.keyring'), snapshotFile: join(directory, 'serf', 'snapshot') }),
+        ...(directory === undefined ? {} : { snapshotFile: join(directory, 'serf', 'snapshot') }),
       };
     },
   );
@@ -140,14 +157,18 @@ export const membershipModule = new ContainerModule(({ bind }) => {
       random: Random,
       logger: namedLogger('agent.joiner'),
     },
-    ({ config: { server }, membership, resolver, fatal, clock, random, logger }) =>
-      new RetryJoiner(joinSettings(server), {
-        membership: resolvingMembership(membership, resolver, server),
-        clock,
-        random,
-        logger,
-        onExhausted: (error) => fatal.report(error),
-      }),
+    ({ config, membership, resolver, fatal, clock, random, logger }) =>
+      // The configuration of a single server often names the server itself.
+      new RetryJoiner(
+        { ...joinSettings(config.server), ...(staysAlone(config) && { retryJoin: [] }) },
+        {
+          membership: resolvingMembership(membership, resolver, config.server),
+          clock,
+          random,
+          logger,
+          onExhausted: (error) => fatal.report(error),
+        },
+      ),
   );
   bind(Startable).toService(RetryJoiner);
   provide(

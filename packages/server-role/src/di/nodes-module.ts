@@ -1,5 +1,6 @@
 import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
+import { introductionEnforcement } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, WorkloadTokens } from '@steppe/region';
 import {
@@ -81,10 +82,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('nomad'),
       metrics: Metrics,
     },
-    ({ config, ...deps }) => {
-      const level = config.server.clientIntroduction.enforcement.toLowerCase();
-      return new NodeAdmission({ enforcement: level === 'none' || level === 'strict' ? level : 'warn' }, deps);
-    },
+    ({ config, ...deps }) => new NodeAdmission({ enforcement: introductionEnforcement(config) }, deps),
   );
   provide(
     bind(RegionMetrics),

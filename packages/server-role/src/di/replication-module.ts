@@ -31,7 +31,7 @@ export const replicationModule = new ContainerModule(({ bind }) => {
     ({ config, identity, state, leadership, clock, logger, ...deps }) => {
       const options = { region: config.server.authoritativeRegion, token: () => config.acl.replicationToken };
       const authMethods = new AuthMethodReplica(authMethodListing(options, deps));
-      const shared = [...(config.acl.enabled ? [...ACL_REPLICAS, authMethods] : []), ...JOB_REPLICAS];
+      const shared = [...(config.acl.enabled === true ? [...ACL_REPLICAS, authMethods] : []), ...JOB_REPLICAS];
       const replicas = isAuthoritative(config, identity) ? [] : shared;
       return new RegionReplication(replicas, {
         source: new RegionReads(options, deps),

@@ -13,7 +13,7 @@ export function localDatabase({ dataDir, acl, tls }: AgentConfig, directory: str
     const record = existsSync(files.recordFile) ? ` and ${files.recordFile}` : '';
     const steps = files.isFromInit
       ? `move ${folder} away, and repeat \`steppe init\` with its flags`
-      : `stop whatever restarts the agent, move ${folder}${record} away, and start it${acl.enabled ? '. Run `steppe acl bootstrap` at once, and use its token until a restore' : ''}`;
+      : `stop whatever restarts the agent, move ${folder}${record} away, and start it${acl.enabled === true ? '. Run `steppe acl bootstrap` at once, and use its token until a restore' : ''}`;
     return [
       `Put a whole copy back, or restore a backup${files.isFromInit ? ': add `-restore=FILE -replace` to your `steppe init`' : ''}.`,
       `Otherwise, start empty: ${steps}.`,
@@ -23,7 +23,8 @@ export function localDatabase({ dataDir, acl, tls }: AgentConfig, directory: str
     ].join('\n');
   };
   // Servers up to 0.4.0 have recorded no bootstrap, but LMDB's lock file shows that they had a database.
-  const hadDatabase = acl.enabled && existsSync(join(folder, 'state.mdb-lock')) && !existsSync(files.digestFile);
+  const hadDatabase =
+    acl.enabled === true && existsSync(join(folder, 'state.mdb-lock')) && !existsSync(files.digestFile);
   return { engine: 'lmdb', folder, mustExist: hadDatabase || expectsBootstrap(files), recovery };
 }
 

@@ -33,7 +33,7 @@ bind_addr  = ${quote(bind)}
     ...(settings.dnsNamespaces.length > 0 ? [dnsBlock(settings, layout)] : []),
     tlsBlock(settings, layout),
     `telemetry {\n  prometheus_metrics   = true\n  publish_node_metrics = true\n}\n`,
-    `acl {\n  enabled = ${settings.hasAcls}\n}\n`,
+    ...(settings.hasAcls ? ['acl {\n  enabled = true\n}\n'] : []),
   ].join('\n');
 }
 

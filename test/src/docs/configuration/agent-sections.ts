@@ -14,7 +14,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       leave_on_interrupt: 'On `SIGINT`, leaves the cluster gracefully before stopping.',
       leave_on_terminate: 'On `SIGTERM`, leaves the cluster gracefully before stopping.',
       enable_debug: 'Serves profiles below `/debug/pprof/` without an ACL check, and through the API if ACLs are off.',
-      insecure: 'Accepts agents on other machines that have neither a certificate nor a key.',
+      insecure: 'Lets a server without a cluster key accept gossip from everybody, and without `tls.rpc` also RPC.',
       http_api_response_headers: 'Headers to add to every response of the API.',
       'ui.enabled': 'Serves the [console](../operating/console.md); a `ui` block without this key turns it off.',
       'ui.show_cli_hints': 'Whether the `nomad` CLI prints links to the console.',
@@ -154,7 +154,10 @@ export const AGENT_SECTIONS: readonly Section[] = [
     block: 'acl',
     opening: 'See [Access control](../operating/access-control.md).',
     keys: {
-      enabled: 'Checks every request against the permissions of its token; set it on all agents.',
+      enabled: [
+        'Checks every request against the permissions of its token; set it on all agents. `false` opens the API to [other hosts](../operating/access-control.md#without-acls), but overrides no `true`.',
+        'off, and closed to other hosts',
+      ],
       token_ttl: 'How long a client caches a resolved token.',
       policy_ttl: 'How long a client caches the policies of a token.',
       role_ttl: 'How long a client caches the roles of a token.',
@@ -192,7 +195,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
     block: 'telemetry',
     opening: 'Agents serve [metrics](metrics.md) at `/v1/metrics`. See [Monitoring](../operating/monitoring.md).',
     keys: {
-      require_acl: '`/v1/metrics` requires `agent:read`.',
+      require_acl: 'With ACLs, `/v1/metrics` requires `agent:read`.',
       prometheus_metrics: 'Enables `/v1/metrics?format=prometheus`.',
       publish_node_metrics: 'Publishes the resource usage of the node.',
       publish_allocation_metrics: 'Publishes the resource usage of each task.',

@@ -167,7 +167,10 @@ export const SERVER_SECTIONS: readonly Section[] = [
     block: 'server.client_introduction',
     opening: 'Which new nodes may register. See [Admitting nodes](../operating/node-admission.md).',
     keys: {
-      enforcement: 'Whether a new node without an introduction token is accepted, accepted with a warning, or refused.',
+      enforcement: [
+        'Whether a new node without an introduction token is accepted, accepted with a warning, or refused.',
+        '`strict` with ACLs, otherwise `warn`',
+      ],
       default_identity_ttl: 'Lifetime of an introduction token whose request names none.',
       max_identity_ttl: 'Longest lifetime that a request can get.',
     },

@@ -1,0 +1,23 @@
+import type { AgentConfig } from '@steppe/config';
+import { isLocalPeer } from '@steppe/runtime/internal';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { serverDir } from '../identity/create-identity.js';
+
+export const NO_CLUSTER_KEY =
+  'this server has no cluster key, so it accepts no other server: give all servers the same server { encrypt = "KEY" } ' +
+  'from `steppe operator gossip keyring generate`, or insecure = true to let everybody join';
+
+export function keyringFile(config: AgentConfig): string | undefined {
+  const directory = serverDir(config);
+  return directory && join(directory, 'serf.keyring');
+}
+
+/** Whether a server keeps to itself, because without a cluster key it could not tell other servers from strangers. */
+export function staysAlone(config: AgentConfig): boolean {
+  const { server, insecure, devMode, acl, addresses } = config;
+  if (!server.enabled || insecure || !server.encrypt.isEmpty || existsSync(keyringFile(config) ?? '')) return false;
+  // The API of such an agent already gives every local process all rights.
+  const isOnLoopback = [addresses.rpc, addresses.serf].every((remoteAddress) => isLocalPeer({ remoteAddress }));
+  return !(devMode && acl.enabled !== true && isOnLoopback);
+}
