@@ -251,28 +251,9 @@ describe('scheduler configuration', () => {
   });
 });
 
-test('safeguards appear once they are set, and survive a write without them', async () => {
+test('a write cannot turn off a safeguard', async () => {
   const path = '/v1/operator/scheduler/configuration';
-  expect(await agent.get(path)).not.toHaveProperty('SchedulerConfig.Safeguards');
-  await agent.put(path, { Safeguards: { HaltDrains: true } });
-  await agent.put(path, { SchedulerAlgorithm: 'binpack' });
-  expect(await agent.get(path)).toHaveProperty('SchedulerConfig.Safeguards.HaltDrains', true);
-  await agent.put(path, { Safeguards: { HaltDrains: false } });
-  expect(await agent.get(path)).toHaveProperty('SchedulerConfig.Safeguards.HaltDrains', false);
-});
-
-test('a write changes only the safeguards that it names, and refuses an unknown one', async () => {
-  const path = '/v1/operator/scheduler/configuration';
-  const Safeguards = {
-    HaltDrains: true,
-    HaltRestarts: true,
-    HoldCSIVolumes: true,
-    KeepMountFlags: true,
-    StrictNamespaces: true,
-  };
-  await agent.put(path, { Safeguards });
-  await agent.put(path, { Safeguards: { HaltDrains: false, HaltRestarts: null } });
-  expect(await agent.get(path)).toHaveProperty('SchedulerConfig.Safeguards', { ...Safeguards, HaltDrains: false });
-  const { status, text } = await agent.put(path, { Safeguards: { HaltDrain: true } });
-  expect([status, text]).toEqual([400, 'unknown safeguard "haltdrain"']);
+  expect((await agent.put(path, { Safeguards: { HaltDrains: true } })).status).toBe(200);
+  const { status, text } = await agent.put(path, { Safeguards: { HaltDrains: false } });
+  expect([status, text]).toEqual([400, expect.stringContaining('cannot be turned off')]);
 });

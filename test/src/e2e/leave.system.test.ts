@@ -117,12 +117,6 @@ skipUnless(
     expect(await countVoters()).toBe(3);
   });
 
-  test('the region has the safeguards of init', async () => {
-    await steppe('desk', 'operator scheduler set-config -halt-drains=false');
-    expect(await steppe('desk', 'operator scheduler get-config')).toMatch(/Drains += false\nHalt Restarts += true/);
-    expect(await steppe('desk', 'doctor || true')).toContain('-halt-drains`');
-  });
-
   test('commands survive the first server, and no other one may leave meanwhile', async () => {
     await reader.on('server-1', 'systemctl poweroff');
     await reader.powerOn('server-1');

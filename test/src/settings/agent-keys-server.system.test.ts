@@ -224,7 +224,6 @@ test('a new region starts with default_scheduler_config and autopilot', async ()
         reject_job_registration = true
         pause_eval_broker = true
         node_limit_for_feasibility_checks = 7
-        safeguards { hold_csi_volumes = true keep_mount_flags = true halt_drains = true halt_restarts = true strict_namespaces = true }
         preemption_config {
           system_scheduler_enabled = false
           sysbatch_scheduler_enabled = true
@@ -248,13 +247,6 @@ test('a new region starts with default_scheduler_config and autopilot', async ()
       RejectJobRegistration: true,
       PauseEvalBroker: true,
       NodeLimitForFeasibilityChecks: 7,
-      Safeguards: {
-        HoldCSIVolumes: true,
-        KeepMountFlags: true,
-        HaltDrains: true,
-        HaltRestarts: true,
-        StrictNamespaces: true,
-      },
       PreemptionConfig: {
         SystemSchedulerEnabled: false,
         SysBatchSchedulerEnabled: true,

@@ -67,7 +67,6 @@ export const FEATURES = [
   'bursts',
   'app',
   'agent-restarts',
-  'safeguards',
 ];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
@@ -103,12 +102,6 @@ const ADDITIONS = [
   { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
   { feature: 'app', divisor: 19, remainder: 15, add: withApp },
   { feature: 'agent-restarts', divisor: 23, remainder: 9, add: withAgentRestarts },
-  {
-    feature: 'safeguards',
-    divisor: 5,
-    remainder: 2,
-    add: (steps: readonly Step[]): readonly Step[] => [{ do: 'enable-safeguards' }, ...steps],
-  },
 ];
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */

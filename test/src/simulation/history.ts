@@ -13,7 +13,6 @@ const STEP = v.variant('do', [
   // `settle` waits until the region is at rest, and checks the promises about that.
   v.strictObject({ do: v.picklist(['settle', 'gc', 'enable-preemption', 'slow-commits']) }),
   v.strictObject({ do: v.picklist(['disable-preemption', 'spread-load', 'oversubscribe', 'compare-few']) }),
-  v.strictObject({ do: v.literal('enable-safeguards') }),
   // Each brings a new leader: one that counts rejected plans, or one that finds the rows of an early release.
   v.strictObject({ do: v.picklist(['track-rejections', 'upgrade']) }),
   // Leaves out the days of rest at the end, which take most of the time.

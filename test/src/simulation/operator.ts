@@ -92,16 +92,6 @@ export class Operator {
         const isOn = step.do === 'enable-preemption';
         return this.#configure({ preemption: { system: isOn, sysbatch: isOn, batch: isOn, service: isOn } });
       }
-      case 'enable-safeguards':
-        return this.#configure({
-          safeguards: {
-            holdCsiVolumes: true,
-            keepMountFlags: true,
-            haltDrains: true,
-            haltRestarts: true,
-            strictNamespaces: true,
-          },
-        });
       case 'spread-load':
         return this.#configure({ algorithm: 'spread' });
       case 'oversubscribe':

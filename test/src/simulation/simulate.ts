@@ -1,7 +1,6 @@
 import type { Allocation, Plan } from '@steppe/domain';
-import { SAFEGUARDS_WIRE } from '@steppe/domain/internal';
 import type { CsiCall } from '@steppe/domain/csi/internal';
-import { jobVersions, SchedulerSettings } from '@steppe/region/internal';
+import { jobVersions } from '@steppe/region/internal';
 import type { LogFields, Timer } from '@steppe/runtime';
 import { EVALUATIONS, type Commit, type StateSnapshot } from '@steppe/state';
 import { ALLOCATIONS, CSI_VOLUMES } from '@steppe/state/internal';
@@ -35,7 +34,7 @@ import { checkPromptness } from './promises/promptness.js';
 import { checkBounds, checkRest, RETENTION_MS } from './promises/rest.js';
 import { checkQueued, checkRestarts, isHalted } from './promises/restarts.js';
 import { Region, type RegionObserver } from './region.js';
-import { configurationOf, deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
+import { deploymentOf, isLive, jobIn, jobsIn, keyOf, label } from './rows.js';
 import { STORAGE_FAULT } from './storage.js';
 import { HOUR, MINUTE, SECOND } from './time.js';
 import { describeChange } from './trace.js';
@@ -237,15 +236,15 @@ class Run implements RegionObserver {
     await this.region.wait(ms);
     await this.#awaitQuiet();
     for (const reason of checkRest(this.#view)) this.reached.add(`at rest: ${reason}`);
-    if (this.region.runningTasks.some(({ allocation }) => isHalted(this.region.state, allocation)))
-      await this.#endHalt();
+    await this.#endHalts();
     await this.#probe();
   }
 
-  /** Nodes would keep asking for days. Without the safeguards, every restart must get its turn. */
-  async #endHalt(): Promise<void> {
-    const configuration = { ...configurationOf(this.region.state), safeguards: SAFEGUARDS_WIRE.empty };
-    await this.region.request((server) => server.get(SchedulerSettings).set(configuration, undefined));
+  /** Stops the jobs whose restarts have halted, because their nodes would keep asking for days. */
+  async #endHalts(): Promise<void> {
+    const halted = this.region.runningTasks.filter(({ allocation }) => isHalted(this.region.state, allocation));
+    if (halted.length === 0) return;
+    for (const job of new Set(halted.map(({ allocation }) => allocation.jobId))) await this.#step({ do: 'stop', job });
     await this.region.wait(SETTLE_MS);
     await this.#awaitQuiet();
     checkRest(this.#view);

@@ -263,14 +263,6 @@ describe.each(replayed(SECURE_RELEASES))('the machines that %s has set up', (rel
     expect(existsSync(region.path('late/worker-data/agent-cert.pem'))).toBe(true);
   });
 
-  test('the safeguards are on, also for that machine, only if the release has turned them on', async () => {
-    const { SchedulerConfig } = await region.request<{ SchedulerConfig: { Safeguards?: object } }>(
-      '/v1/operator/scheduler/configuration',
-    );
-    expect(Object.values(SchedulerConfig.Safeguards ?? {}).filter(Boolean)).toHaveLength(isOf050 ? 5 : 0);
-    expect(region.read('late/worker.hcl').includes('shared_images')).toBe(isOf050);
-  });
-
   test('a repeated import changes nothing, and a held job runs once it is released', async () => {
     expect(await region.request('/v1/operator/import', NAMESPACE_IMPORT)).toMatchObject([{ Outcome: 'unchanged' }]);
     const allocations = (): Promise<readonly AllocationStub[]> => region.request('/v1/job/held/allocations');

@@ -3425,7 +3425,6 @@ export interface SchedulerConfiguration {
   PauseEvalBroker: boolean;
   PreemptionConfig: PreemptionConfig | null;
   RejectJobRegistration: boolean;
-  Safeguards?: SchedulerSafeguards;
   SchedulerAlgorithm: string;
 }
 
@@ -3437,7 +3436,6 @@ export interface SchedulerConfigurationInput {
   PauseEvalBroker?: boolean | null;
   PreemptionConfig?: PreemptionConfigInput | null;
   RejectJobRegistration?: boolean | null;
-  Safeguards?: SchedulerSafeguardsInput | null;
   SchedulerAlgorithm?: string | null;
 }
 
@@ -3448,22 +3446,6 @@ export interface SchedulerConfigurationResponse {
   LastContact: number;
   NextToken: string;
   SchedulerConfig: SchedulerConfiguration;
-}
-
-export interface SchedulerSafeguards {
-  HaltDrains: boolean;
-  HaltRestarts: boolean;
-  HoldCSIVolumes: boolean;
-  KeepMountFlags: boolean;
-  StrictNamespaces: boolean;
-}
-
-export interface SchedulerSafeguardsInput {
-  HaltDrains?: boolean | null;
-  HaltRestarts?: boolean | null;
-  HoldCSIVolumes?: boolean | null;
-  KeepMountFlags?: boolean | null;
-  StrictNamespaces?: boolean | null;
 }
 
 export interface SchedulerSetConfigurationResponse {

@@ -75,8 +75,8 @@ export async function warnAboutOtherPolicies(
     });
 }
 
-/** Refuses a namespace in which the token would reach other jobs. Without the safeguard, it only warns. */
-async function requireOwnNamespace({ client, report }: Session, { app, namespace }: App): Promise<void> {
+/** Refuses a namespace in which the token would reach other jobs. */
+async function requireOwnNamespace({ client }: Session, { app, namespace }: App): Promise<void> {
   const jobs = (await client.get('/v1/jobs', {})).map(({ ID }) => ID);
   // An app can have values before it has a job.
   const paths = (await client.get('/v1/vars', { prefix: JOB_PATHS })).map(({ Path }) => Path.slice(JOB_PATHS.length));
@@ -84,8 +84,5 @@ async function requireOwnNamespace({ client, report }: Session, { app, namespace
   if (other === undefined && namespace !== 'default') return;
   const example = other === undefined ? '' : `, such as ${oneLine(other)}`;
   const problem = `a policy cannot name single jobs, so the token can change all in the namespace "${namespace}"${example}, and read their values. ${OWN_NAMESPACE}, or pass -shared-namespace`;
-  const { SchedulerConfig } = await client.get('/v1/operator/scheduler/configuration');
-  if (SchedulerConfig.Safeguards?.StrictNamespaces === true)
-    throw appError('APP_REFUSED', `Nothing was created: ${problem}.`);
-  report({ type: 'warning', message: problem });
+  throw appError('APP_REFUSED', `Nothing was created: ${problem}.`);
 }

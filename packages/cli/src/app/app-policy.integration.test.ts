@@ -1,22 +1,13 @@
 import { expect, test } from '@jest/globals';
 import { ALL_PARTS, denied, refusal, Shop } from '../testing/shop.js';
 
-async function createStrict(settings: object = {}, StrictNamespaces = true): Promise<Shop> {
-  const shop = await Shop.create(settings);
-  const { SchedulerConfig } = await shop.api.get('/v1/operator/scheduler/configuration');
-  const Safeguards = { ...SchedulerConfig.Safeguards, StrictNamespaces };
-  await shop.api.put('/v1/operator/scheduler/configuration', {}, { ...SchedulerConfig, Safeguards });
-  return shop;
-}
-
 const CREATED = ['PUT /v1/acl/policy/deploy-team-shop-4', 'PUT /v1/acl/token'];
 const EXPORT = 'connection export -app=shop -namespace=team';
 
 test('the credential of an app has exactly these rights, which suffice for its commands', async () => {
-  const shop = await createStrict({ ...ALL_PARTS, namespace: 'team', domain: 'shop.example.com' });
+  const shop = await Shop.create({ ...ALL_PARTS, namespace: 'team', domain: 'shop.example.com' });
   await shop.succeed('app env set A=1');
-  const { error, changes } = await shop.succeed(EXPORT);
-  expect([changes, error]).toEqual([CREATED, expect.not.stringContaining('Warning: a policy')]);
+  expect((await shop.succeed(EXPORT)).changes).toEqual(CREATED);
   const { Rules } = await shop.api.get('/v1/acl/policy/{name}', { name: 'deploy-team-shop-4' });
   expect(Rules.replaceAll(/\s+/g, ' ').trim()).toBe(
     [
@@ -68,18 +59,12 @@ test('a token that may only read changes nothing, and sees no value', async () =
     await expect(write()).rejects.toMatchObject({ status: 403 });
 });
 
-test('another job in its reach is named', async () => {
-  const shop = await createStrict({}, false);
-  await shop.succeed('deploy -name=shop-staging -namespace=team');
-  expect((await shop.succeed(EXPORT)).error).toContain('such as shop-staging');
-});
-
 test.each([
   ['default', 'app list'],
   ['team', 'deploy -name=blog -namespace=team'],
   ['team', 'app env set -name=blog -namespace=team A=1'],
-])('with strict_namespaces, the namespace %s needs -shared-namespace after `%s`', async (namespace, before) => {
-  const shop = await createStrict();
+])('the namespace %s needs -shared-namespace after `%s`', async (namespace, before) => {
+  const shop = await Shop.create();
   await shop.succeed(before);
   const line = `connection export -app=shop -namespace=${namespace}`;
   expect(await shop.run(line)).toMatchObject(refusal('-shared-namespace'));

@@ -19,7 +19,7 @@ export const schedulerGetConfig = defineCommand({
   help: 'Shows the scheduler configuration of the region.',
   run: async ({ flags, io }) => {
     const settings = await fetchSettings(createCommandClient({ flags, io }));
-    const { PreemptionConfig: preemption, Safeguards: safeguards } = settings;
+    const { PreemptionConfig: preemption } = settings;
     const table = formatKeyValues([
       ['Scheduler Algorithm', settings.SchedulerAlgorithm],
       ['Memory Oversubscription', `${settings.MemoryOversubscriptionEnabled}`],
@@ -30,15 +30,6 @@ export const schedulerGetConfig = defineCommand({
       ['Preemption Batch Scheduler', `${preemption?.BatchSchedulerEnabled}`],
       ['Preemption SysBatch Scheduler', `${preemption?.SysBatchSchedulerEnabled}`],
       ['Node Limit For Feasibility Checks', `${settings.NodeLimitForFeasibilityChecks ?? 0}`],
-      ...(safeguards === undefined
-        ? []
-        : ([
-            ['Hold CSI Volumes', `${safeguards.HoldCSIVolumes}`],
-            ['Keep Mount Flags', `${safeguards.KeepMountFlags}`],
-            ['Halt Drains', `${safeguards.HaltDrains}`],
-            ['Halt Restarts', `${safeguards.HaltRestarts}`],
-            ['Strict Namespaces', `${safeguards.StrictNamespaces}`],
-          ] as const)),
       ['Modify Index', `${settings.ModifyIndex}`],
     ]);
     io.writeOut(formatted(flags, settings) ?? `${table}\n`);
@@ -62,11 +53,6 @@ const SET_FLAGS = {
     usage: 'number of nodes to consider for jobs with affinities or spreads',
   },
   'node-limit': { kind: 'int', usage: 'the same as -node-limit-for-feasibility-checks' },
-  'hold-csi-volumes': { kind: 'bool', usage: 'keep the volume of an unreachable writer with replace = false attached' },
-  'keep-mount-flags': { kind: 'bool', usage: 'let jobs only add restrictions to the mount flags of CSI volumes' },
-  'halt-drains': { kind: 'bool', usage: 'make drains wait for unhealthy replacements' },
-  'halt-restarts': { kind: 'bool', usage: 'stop a rolling restart at an allocation that stays unhealthy' },
-  'strict-namespaces': { kind: 'bool', usage: 'keep the networks, images, names and apps of namespaces apart' },
 } as const satisfies FlagTable;
 
 export const schedulerSetConfig = defineCommand({
@@ -76,17 +62,8 @@ export const schedulerSetConfig = defineCommand({
   run: async ({ flags, io }) => {
     const client = createCommandClient({ flags, io });
     const now = await fetchSettings(client);
-    const safeguards = given({
-      HoldCSIVolumes: flags['hold-csi-volumes'],
-      KeepMountFlags: flags['keep-mount-flags'],
-      HaltDrains: flags['halt-drains'],
-      HaltRestarts: flags['halt-restarts'],
-      StrictNamespaces: flags['strict-namespaces'],
-    });
-    const setsSafeguards = Object.keys(safeguards).length > 0;
     const settings = {
       ...now,
-      ...(setsSafeguards && { Safeguards: { ...now.Safeguards, ...safeguards } }),
       ...given({
         SchedulerAlgorithm: flags['scheduler-algorithm'],
         MemoryOversubscriptionEnabled: flags['memory-oversubscription'],
@@ -113,8 +90,6 @@ export const schedulerSetConfig = defineCommand({
       io.writeError('Scheduler configuration could not be atomically updated, please try again\n');
       return 1;
     }
-    if (setsSafeguards && (await fetchSettings(client)).Safeguards === undefined)
-      throw new Error('The leader has ignored the safeguards. Upgrade all servers, and repeat this command.');
     io.writeOut('Scheduler configuration updated!\n');
     return 0;
   },

@@ -333,7 +333,7 @@ test('a slot without a deadline is held until the allocation is healthy, also by
 });
 
 describe('an unhealthy task', () => {
-  test('waits for its turn, and frees the slot at the deadline even with halt_restarts', async () => {
+  test('waits for its turn, and frees the slot at the deadline, even if the servers would let it stay', async () => {
     const web = await started();
     const hasBegun = web.heal();
     await web.clock.advance(10_000);

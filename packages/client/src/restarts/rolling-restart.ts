@@ -107,7 +107,7 @@ export class RollingRestart implements AttachedHook {
       return false;
     }
     begin();
-    // Even with `halt_restarts`, an instance that cannot recover must not keep the others from trying.
+    // This slot ends at its deadline, because an instance that cannot recover must not keep the others from trying.
     if (answer.status === 'granted') {
       this.#pending.setSlot(this.#now() + answer.remainingMs).catch(() => undefined);
       void this.#run();
@@ -272,6 +272,8 @@ export class RollingRestart implements AttachedHook {
 
 function queuedReason(holder: SlotHolder | undefined): string {
   if (holder === undefined) return 'other allocations restart first';
-  const state = holder.hasFailed ? 'has failed after its restart' : 'is restarting and not healthy yet';
+  const state = holder.hasFailed
+    ? 'has failed after its restart; "steppe job restart" does not wait for it'
+    : 'is restarting and not healthy yet';
   return `allocation ${holder.allocId.slice(0, 8)} ${state}`;
 }

@@ -242,8 +242,6 @@ export { INNER_ADDRESS_TAG, OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, outerEnd
 export { continuesFrom, MAX_TERMS, type HistoryPosition, type RegionHistory } from '../node/region-history.js';
 export {
   DEFAULT_SCHEDULER_CONFIGURATION,
-  encodeSchedulerConfiguration,
-  SAFEGUARDS_WIRE,
   SCHEDULER_ALGORITHMS,
 } from '../scheduling/scheduler-configuration.js';
 export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';

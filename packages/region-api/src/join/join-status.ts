@@ -1,9 +1,4 @@
-import {
-  ensureRegionIdentity,
-  regionIdentity,
-  schedulerConfiguration,
-  type HealthWatch,
-} from '@steppe/region/internal';
+import { ensureRegionIdentity, regionIdentity, type HealthWatch } from '@steppe/region/internal';
 import type { Random } from '@steppe/runtime';
 import type { StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state/internal';
@@ -40,10 +35,6 @@ export class JoinStatus {
   async ensureRegionId(): Promise<void> {
     const { state, random } = this.#deps;
     if (regionIdentity(state.snapshot()) === undefined) await state.transact((tx) => ensureRegionIdentity(tx, random));
-  }
-
-  hasStrictNamespaces(): boolean {
-    return schedulerConfiguration(this.#deps.state.snapshot()).safeguards?.strictNamespaces === true;
   }
 
   /** @param id - of a node or a server @throws NO_LEADER */

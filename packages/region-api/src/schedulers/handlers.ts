@@ -1,4 +1,5 @@
-import { encodeSchedulerConfiguration, encodeTimestamp } from '@steppe/domain/internal';
+import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { encodeTimestamp } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import {
   schedulerConfiguration,
@@ -74,13 +75,13 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
 
   async readConfig(request: ApiRequest): Promise<Reply> {
     const read = await readRows(this.#deps.reads, request, [SETTINGS]);
-    const configuration = encodeSchedulerConfiguration(schedulerConfiguration(read.value));
+    const configuration = SCHEDULER_CONFIGURATION_WIRE.encode(schedulerConfiguration(read.value));
     return json({ SchedulerConfig: configuration, ...queryMeta(read) }, readHeaders(read));
   }
 
   async writeConfig(request: ApiRequest<{ readonly cas: number | undefined }>): Promise<Reply> {
-    const { configuration, omittedSafeguards } = await CONFIGURATION_BODY.read(request);
-    const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas, omittedSafeguards);
+    const configuration = await CONFIGURATION_BODY.read(request);
+    const { index, value } = await this.#deps.settings.set(configuration, request.parameters.cas);
     return json({ Updated: value, Index: index }, { 'X-Nomad-Index': `${index}` });
   }
 

@@ -42,7 +42,6 @@ function initialSettings({
   pauseEvalBroker,
   nodeLimitForFeasibilityChecks,
   preemptionConfig,
-  safeguards,
 }: AgentConfig['server']['defaultSchedulerConfig']): SchedulerConfiguration {
   return {
     ...DEFAULT_SCHEDULER_CONFIGURATION,
@@ -51,7 +50,6 @@ function initialSettings({
     rejectJobRegistration,
     pauseEvalBroker,
     nodeLimitForFeasibilityChecks,
-    ...(safeguards !== undefined && Object.values(safeguards).includes(true) && { safeguards }),
     preemption: {
       system: preemptionConfig.systemSchedulerEnabled,
       sysbatch: preemptionConfig.sysbatchSchedulerEnabled,

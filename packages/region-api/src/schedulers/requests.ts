@@ -2,25 +2,20 @@ import { SCHEDULER_CONFIGURATION_WIRE, type SchedulerConfiguration } from '@step
 import { apiError, jsonBody } from '@steppe/http';
 import { decodedBody, decodeJsonObject, fieldsByLowerCaseName } from '@steppe/http/internal';
 import { accepted } from '@steppe/http/schema';
-import { goQuote, isSteppeError } from '@steppe/values';
+import { isSteppeError } from '@steppe/values';
 import { schedulerError } from './errors.js';
 import { WORKER_CONFIGURATION_REQUEST } from './schemas.js';
 
 export const WORKERS_BODY = decodedBody(WORKER_CONFIGURATION_REQUEST, decodeWorkers);
 export const CONFIGURATION_BODY = decodedBody(accepted(SCHEDULER_CONFIGURATION_WIRE), decodeConfiguration);
 
-/** Only `false` turns a safeguard off, so an omitted one must be told from that. @throws BODY_INVALID */
-function decodeConfiguration(body: Buffer): {
-  configuration: SchedulerConfiguration;
-  omittedSafeguards: readonly string[];
-} {
+/** A caller that turns off a safeguard of 0.6.0 must not believe that it has. @throws BODY_INVALID */
+function decodeConfiguration(body: Buffer): SchedulerConfiguration {
   const json = jsonBody(body);
-  const configuration = SCHEDULER_CONFIGURATION_WIRE.decode(json, 'SchedulerConfig');
-  const given = [...(fieldsByLowerCaseName(fieldsByLowerCaseName(json)?.get('safeguards'))?.keys() ?? [])];
-  const known = Object.keys(configuration.safeguards ?? {});
-  const unknown = given.find((key) => !known.some((name) => name.toLowerCase() === key));
-  if (unknown !== undefined) throw apiError('BODY_INVALID', `unknown safeguard ${goQuote(unknown)}`);
-  return { configuration, omittedSafeguards: known.filter((name) => !given.includes(name.toLowerCase())) };
+  const safeguards = fieldsByLowerCaseName(fieldsByLowerCaseName(json)?.get('safeguards'));
+  if ([...(safeguards?.values() ?? [])].includes(false))
+    throw apiError('BODY_INVALID', 'the safeguards always apply, and cannot be turned off: remove Safeguards');
+  return SCHEDULER_CONFIGURATION_WIRE.decode(json, 'SchedulerConfig');
 }
 
 /** @throws SCHEDULERS_BODY_INVALID, SCHEDULERS_VALUES_INVALID */

@@ -1,6 +1,5 @@
 import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
-import { SAFEGUARDS_WIRE } from '@steppe/domain/internal';
-import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME, withFields, written } from '@steppe/http/schema';
+import { FLAG, INTEGER, listOf, named, objectOf, oneOf, TEXT, TIME, written } from '@steppe/http/schema';
 import { READ_META } from '../shared/read-meta.js';
 
 export const WORKERS = named(
@@ -51,10 +50,7 @@ export const CONFIGURATION = named(
   'SchedulerConfigurationResponse',
   objectOf({
     ...READ_META,
-    SchedulerConfig: written(
-      SCHEDULER_CONFIGURATION_WIRE,
-      withFields('SchedulerConfiguration', {}, { Safeguards: written(SAFEGUARDS_WIRE) }),
-    ),
+    SchedulerConfig: written(SCHEDULER_CONFIGURATION_WIRE),
   }),
 );
 export const CHANGED = named('SchedulerSetConfigurationResponse', objectOf({ Index: INTEGER, Updated: FLAG }));

@@ -11,14 +11,13 @@ import {
   csiRivalsValue,
   csiVolumeKey,
   NODES,
-  SCHEDULER_CONFIGURATION,
   type CsiAttachmentRow,
 } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
 import { usesAttachment } from '../nodes/drained-volumes.js';
 import { describeAttachment, grantOf, UNREADABLE_SECRETS, usersOf, volumeRequestsOf } from './attachment-rules.js';
 import { isNodeLost } from './claims.js';
-import { findHolder, HOLD_PROBLEM, isHeld, withHolder } from './held-attachments.js';
+import { findHolder, holdProblem, isHeld, withHolder } from './held-attachments.js';
 import { controllerCapabilities, type CsiPluginCalls } from './plugin-calls.js';
 import { aliasesOf } from './shared-storage.js';
 
@@ -66,7 +65,7 @@ export class AttachmentReconciler {
     const isUsed = users.length > 0;
     const holder = isUsed ? findHolder(snapshot, row, users) : row.heldBy;
     if (row.status === 'attached' && isUsed && holder === row.heldBy)
-      return wait([{ table: CSI_ATTACHMENTS, key: this.#key }, { table: SCHEDULER_CONFIGURATION }], IDLE_MS);
+      return wait([{ table: CSI_ATTACHMENTS, key: this.#key }], IDLE_MS);
     try {
       if (row.status === 'detaching') await this.#detach(snapshot, row);
       else if (holder !== row.heldBy) await this.#update(row, (tx) => tx.put(CSI_ATTACHMENTS, withHolder(row, holder)));
@@ -134,7 +133,7 @@ export class AttachmentReconciler {
     if ('reply' in release && !release.reply.isReleased)
       throw new Error(release.reply.problem || 'the volume is still mounted');
     if ('failure' in release && !isNodeLost(state.snapshot(), nodeId)) throw new Error(release.failure.message);
-    if ('failure' in release && isHeld(state.snapshot(), row)) throw new Error(HOLD_PROBLEM);
+    if ('failure' in release && isHeld(state.snapshot(), row)) throw new Error(holdProblem(row));
     // The last volume of a disk detaches it.
     if (sharesDisk(state.snapshot(), row)) {
       return this.#update(row, (tx) => {

@@ -25,7 +25,7 @@ import { usesAttachment } from '../nodes/drained-volumes.js';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { unreadableIn } from '../unreadable/unreadable-rows.js';
 import { claimsAmong, isNodeLost, type HeldClaim } from './claims.js';
-import { HOLD_PROBLEM, isHeld } from './held-attachments.js';
+import { findHolder, holdProblem, isHeld } from './held-attachments.js';
 import { chooseMountFlags, mountFlagsProblem } from './mount-flags.js';
 import { controllerCapabilities } from './plugin-calls.js';
 import { hasController } from './plugins.js';
@@ -61,7 +61,8 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
     return refused('the allocation has no claim');
   if (volume === undefined) return refused('the volume does not exist');
   if (volume.isDeleting) return refused('the volume is being deleted');
-  const flagsProblem = mountFlagsProblem(reader, request);
+  const flagsProblem =
+    request.mountOptions && mountFlagsProblem(request, openVolumeSecrets(reader, volume)?.mountFlags ?? []);
   if (flagsProblem !== undefined) return refused(flagsProblem);
   if (isNodeLost(reader, nodeId)) return waiting('the node has missed its heartbeats');
   const conflict = csiHoldProblem(reader, volume, held.claim) ?? findConflict(reader, held);
@@ -69,6 +70,9 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
   if (attachment === undefined) return newAttachment(reader, volume, allocation, held.claim);
   if (attachment.status !== 'attached' || !serves(attachment, held.claim))
     return waiting(describeAttachment(attachment));
+  // Once the node is lost, it would be too late to record its writer.
+  if (attachment.heldBy === undefined && findHolder(reader, attachment, [held]) !== undefined)
+    return waiting('the servers are recording the writer');
   const grant = grantOf(reader, { volume, attachment, request });
   return grant === undefined ? refused(UNREADABLE_SECRETS) : { status: 'granted', grant };
 }
@@ -111,7 +115,7 @@ function findConflict(reader: StateReader, { allocation, claim }: HeldClaim): st
     if (!claimsConflict(claim, { accessMode: other.accessMode, readOnly: false }, false)) continue;
     // Its last user may have been the single writer, whose data is safe only once it is unmounted.
     if (other.status === 'detaching' || usersOf(reader, other).length === 0) return describeAttachment(other);
-    if (isHeld(reader, other)) return `${describeAttachment(other)}: ${HOLD_PROBLEM}`;
+    if (isHeld(reader, other)) return `${describeAttachment(other)}: ${holdProblem(other)}`;
   }
   return undefined;
 }
@@ -180,7 +184,7 @@ export function grantOf(reader: StateReader, { volume, attachment, request }: Vo
   if (opened === undefined) return undefined;
   const { namespace, volumeId, pluginId, accessMode, attachmentMode, publishContext } = attachment;
   const { fsType = '', mountFlags: ofJob = [] } = request?.mountOptions ?? {};
-  const { mountFlags, stagingFlags } = chooseMountFlags(reader, ofJob, opened.mountFlags);
+  const { mountFlags, stagingFlags } = chooseMountFlags(ofJob, opened.mountFlags);
   return {
     namespace,
     volumeId,

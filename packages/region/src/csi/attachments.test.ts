@@ -5,7 +5,6 @@ import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, imageOf, imagePieces, NODES 
 import { Secret } from '@steppe/values';
 import { putCsiHold } from '../import/csi-holds.js';
 import { deleteJob } from '../scheduling/job-rows.js';
-import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import { CsiAttachments } from './attachments.js';
@@ -348,12 +347,11 @@ describe('after the job of its controller is gone', () => {
   });
 });
 
-describe('with hold_csi_volumes, a purged writer on a lost node', () => {
+describe('a purged writer on a lost node', () => {
   const HELD = { status: 'waiting', reason: expect.stringContaining('volume detach -force') };
 
   async function loseWriter(Replace: boolean, mode = 'single-node-writer') {
     await place('a', 'n1', mode, { Disconnect: { LostAfter: 3_600e9, Replace } });
-    await enableSafeguards(region);
     await region.settle();
     alive.delete('n1');
     await region.state.transact((tx) => deleteJob(tx, { namespace: 'default', id: 'a' }));
@@ -383,13 +381,52 @@ describe('with hold_csi_volumes, a purged writer on a lost node', () => {
     expect(await loseWriter(false, 'multi-node-single-writer')).toEqual(HELD);
   });
 
-  test('gives it up if its group may be replaced', async () => {
+  test('gives it up if detaching fences the node, and its group may be replaced', async () => {
     expect(await loseWriter(true)).toMatchObject(GRANTED);
   });
 });
 
-describe('with keep_mount_flags', () => {
-  beforeEach(() => enableSafeguards(region));
+describe('without an attach step, the writer on a lost node', () => {
+  beforeEach(() =>
+    region.state.transact((tx) => {
+      const disks = { ...PLUGIN, capabilities: [] };
+      for (const node of tx.rows(NODES)) tx.put(NODES, { ...node, csiControllerPlugins: { disks } });
+    }),
+  );
+
+  async function replaceWriter(mode: string, Disconnect?: object) {
+    expect(await place('a', 'n1', mode, { Disconnect })).toMatchObject(GRANTED);
+    alive.delete('n1');
+    await region.settle(120_000);
+    await end('a', 'lost');
+    return place('b', 'n2', mode);
+  }
+
+  test.each(['single-node-writer', 'single-node-multi-writer', 'multi-node-single-writer'])(
+    'keeps a %s volume until an operator vouches that it is gone',
+    async (mode) => {
+      const reason = expect.stringContaining('"steppe volume detach -force -namespace=default data n1"');
+      expect(await replaceWriter(mode)).toEqual({ status: 'waiting', reason });
+      await detach('data', 'n1', true);
+      expect(await claim('b')).toMatchObject(GRANTED);
+    },
+  );
+
+  test.each([
+    ['multi-node-multi-writer', undefined],
+    ['single-node-writer', { StopOnClientAfter: 60e9 }],
+  ])('gives up a %s volume with the disconnect block %j', async (mode, disconnect) => {
+    expect(await replaceWriter(mode, disconnect)).toMatchObject(GRANTED);
+  });
+
+  test('is recorded before it may mount', async () => {
+    await place('reader', 'n1', 'multi-node-reader-only');
+    await attachments.stop();
+    expect(await place('a', 'n1', 'multi-node-single-writer')).toMatchObject({ status: 'waiting' });
+  });
+});
+
+describe('the mount flags of a volume stay', () => {
   const mount = (...MountFlags: string[]) => place('a', 'n1', 'single-node-writer', { MountOptions: { MountFlags } });
 
   test('a job adds its flags to those of the volume', async () => {
@@ -401,19 +438,27 @@ describe('with keep_mount_flags', () => {
     });
   });
 
-  test.each(['suid', 'ro,ip=192.0.2.1', 'noload'])('a job cannot set %s', async (flag) => {
-    expect(await mount(flag)).toEqual({ status: 'refused', reason: expect.stringContaining('keep_mount_flags') });
+  test('a job may repeat them', async () => {
+    expect(await mount('key=sesame')).toMatchObject({
+      grant: { capability: { mountFlags: ['noatime', 'key=sesame'] } },
+    });
+  });
+
+  test.each(['suid', 'key=other', 'ro,ip=192.0.2.1', 'noload'])('a job cannot set %s', async (flag) => {
+    expect(await mount(flag)).toEqual({ status: 'refused', reason: expect.stringContaining("of the volume's file") });
     expect(methods()).toEqual([]);
   });
 });
 
 test.each([
-  ['single-node-writer', ['ro,noload', 'nodev'], ['nodev']],
   ['single-node-writer', ['ro'], ['noatime', 'key=sesame']],
   ['single-node-reader-only', ['ro'], undefined],
   ['single-node-writer', ['nodev'], undefined],
 ])('a %s volume with the flags %j is staged with %j', async (mode, MountFlags, stagingFlags) => {
   const reply = await place('a', 'n1', mode, { ReadOnly: mode.endsWith('only'), MountOptions: { MountFlags } });
   const { grant } = reply as Extract<typeof reply, { status: 'granted' }>;
-  expect([grant.capability.mountFlags, grant.stagingFlags]).toEqual([MountFlags, stagingFlags]);
+  expect([grant.capability.mountFlags, grant.stagingFlags]).toEqual([
+    ['noatime', 'key=sesame', ...MountFlags],
+    stagingFlags,
+  ]);
 });

@@ -2,23 +2,31 @@ import { isWriteClaim } from '@steppe/domain/csi/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, type CsiAttachmentRow } from '@steppe/state/internal';
 import { jobOfAllocation } from '../scheduling/job-rows.js';
-import { hasSafeguard } from '../settings/safeguards.js';
 import { isNodeLost, type HeldClaim } from './claims.js';
 
-export const HOLD_PROBLEM =
-  'the node is unreachable, and its task may still write. Bring it back, or switch it off and run "steppe volume detach -force"';
+export function holdProblem({ namespace, volumeId, nodeId, usesController }: CsiAttachmentRow): string {
+  // The brackets of a volume with `per_alloc` are a pattern in a shell.
+  const volume = /^[\w.-]+$/.test(volumeId) ? volumeId : `'${volumeId}'`;
+  const command = `steppe volume detach -force -namespace=${namespace} ${volume} ${nodeId}`;
+  const failover = usesController
+    ? ''
+    : '. A group with disconnect { stop_on_client_after = "1m" } does not wait for that';
+  return `the node is unreachable, and its task may still write. Bring it back, or switch it off and run "${command}"${failover}`;
+}
 
 /** Whether a volume stays on a lost node, although its writer may have been stopped or purged. */
 export const isHeld = (reader: StateReader, { heldBy, nodeId }: CsiAttachmentRow): boolean =>
-  heldBy !== undefined && hasSafeguard(reader, 'holdCsiVolumes') && isNodeLost(reader, nodeId);
+  heldBy !== undefined && isNodeLost(reader, nodeId);
 
-/** The only writer of an attachment that is in use, if its group has `replace = false`. */
+/**
+ * The writer that would keep an attachment if its node were lost. None is needed where detaching fences the node, or the
+ * node stops the task by itself, unless the group has `replace = false`.
+ */
 export function findHolder(
   reader: StateReader,
-  { heldBy }: CsiAttachmentRow,
+  { heldBy, usesController }: CsiAttachmentRow,
   users: readonly HeldClaim[],
 ): string | undefined {
-  if (!hasSafeguard(reader, 'holdCsiVolumes')) return undefined;
   const writers = users.filter(({ claim }) => isWriteClaim(claim) && claim.accessMode !== 'multi-node-multi-writer');
   if (writers.length === 0) {
     // Only these statuses come from the node itself.
@@ -27,7 +35,8 @@ export function findHolder(
   }
   return writers.find(({ allocation }) => {
     const group = jobOfAllocation(reader, allocation)?.taskGroups.find(({ name }) => name === allocation.taskGroup);
-    return group?.disconnect?.replace === false;
+    const { replace, stopOnClientAfterMs = 0 } = group?.disconnect ?? {};
+    return replace === false || (!usesController && stopOnClientAfterMs === 0);
   })?.allocation.id;
 }
 

@@ -13,7 +13,7 @@ export const csiVolumeWarnings = (reader: StateReader, { namespace, type, taskGr
     const requests = Object.values(group.volumes).filter((request) => request.type === 'csi');
     return [
       ...requests.flatMap((request) => capabilityWarnings(reader, namespace, request)),
-      ...requests.flatMap((request) => flagWarnings(reader, request)),
+      ...requests.flatMap(flagWarnings),
       ...(type === 'service' ? requests.flatMap((request) => canaryWarnings(group, request)) : []),
     ].map((warning) => `group ${goQuote(group.name)} ${warning}`);
   });
@@ -27,9 +27,12 @@ function capabilityWarnings(reader: StateReader, namespace: string, request: Vol
   ];
 }
 
-function flagWarnings(reader: StateReader, request: VolumeRequest): readonly string[] {
-  const problem = mountFlagsProblem(reader, request);
-  return problem === undefined ? [] : [`will fail to mount CSI volume ${goQuote(request.source)}: ${problem}`];
+/** The flags of the volume are secret, so a warning must not confirm a guess. */
+function flagWarnings(request: VolumeRequest): readonly string[] {
+  const problem = mountFlagsProblem(request, []);
+  return problem === undefined
+    ? []
+    : [`will fail to mount CSI volume ${goQuote(request.source)} unless that has the same flags, because ${problem}`];
 }
 
 function canaryWarnings({ update }: TaskGroup, request: VolumeRequest): readonly string[] {

@@ -1,23 +1,20 @@
 import type { VolumeRequest } from '@steppe/domain/internal';
 import { hasReadOnlyFlag } from '@steppe/domain/csi/internal';
-import type { StateReader } from '@steppe/state';
 import { goQuote } from '@steppe/values';
-import { hasSafeguard } from '../settings/safeguards.js';
 
 /** The last two skip the replay of a journal, which only a read-only mount may do. */
 const READ_ONLY_FLAGS: ReadonlySet<string> = new Set(['ro', 'noload', 'norecovery']);
 /** These neither lift a restriction of the volume, nor name a server that would get its secrets. */
 const HARMLESS_FLAGS: ReadonlySet<string> = new Set('nosuid nodev noexec noatime nodiratime relatime sync'.split(' '));
 
-/** Why a job may not mount a volume with its flags. */
-export function mountFlagsProblem(reader: StateReader, { mountOptions }: VolumeRequest): string | undefined {
-  if (!hasSafeguard(reader, 'keepMountFlags')) return undefined;
+/** Why a job may not mount a volume with its flags. It may repeat those of the volume. */
+export function mountFlagsProblem({ mountOptions }: VolumeRequest, ofVolume: readonly string[]): string | undefined {
   const flags = splitFlags(mountOptions?.mountFlags ?? []);
-  const isHarmless = harmlessAmong(flags);
+  const [isHarmless, known] = [harmlessAmong(flags), new Set(splitFlags(ofVolume))];
   // The value may be a password.
-  const name = flags.find((flag) => !isHarmless(flag))?.split('=', 1)[0];
+  const name = flags.find((flag) => !isHarmless(flag) && !known.has(flag))?.split('=', 1)[0];
   if (name === undefined) return undefined;
-  return `the region has the safeguard keep_mount_flags, so only the volume itself can set the mount flag ${goQuote(name)}`;
+  return `a job cannot add the mount flag ${goQuote(name)}: put it into mount_options { mount_flags } of the volume's file`;
 }
 
 /**
@@ -25,17 +22,14 @@ export function mountFlagsProblem(reader: StateReader, { mountOptions }: VolumeR
  * the first one must not make it read-only for later writers.
  */
 export function chooseMountFlags(
-  reader: StateReader,
   ofJob: readonly string[],
   ofVolume: readonly string[],
 ): { readonly mountFlags: readonly string[]; readonly stagingFlags: readonly string[] | undefined } {
-  const combine = (flags: readonly string[]): readonly string[] => {
-    if (hasSafeguard(reader, 'keepMountFlags')) return [...ofVolume, ...splitFlags(flags).filter(harmlessAmong(flags))];
-    return flags.length > 0 ? flags : ofVolume;
-  };
+  const combine = (added: readonly string[]): readonly string[] => [...ofVolume, ...added.filter(harmlessAmong(added))];
+  const flags = splitFlags(ofJob);
   return {
-    mountFlags: combine(ofJob),
-    stagingFlags: hasReadOnlyFlag(ofJob) ? combine(withoutReadOnly(ofJob)) : undefined,
+    mountFlags: combine(flags),
+    stagingFlags: hasReadOnlyFlag(ofJob) ? combine(flags.filter((flag) => !READ_ONLY_FLAGS.has(flag))) : undefined,
   };
 }
 
@@ -45,13 +39,3 @@ function harmlessAmong(flags: readonly string[]): (flag: string) => boolean {
   const isReadOnly = hasReadOnlyFlag(flags);
   return (flag) => HARMLESS_FLAGS.has(flag) || (isReadOnly && READ_ONLY_FLAGS.has(flag));
 }
-
-const withoutReadOnly = (entries: readonly string[]): readonly string[] =>
-  entries
-    .map((entry) =>
-      entry
-        .split(',')
-        .filter((flag) => !READ_ONLY_FLAGS.has(flag))
-        .join(),
-    )
-    .filter((entry) => entry !== '');

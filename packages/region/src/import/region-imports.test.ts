@@ -5,7 +5,6 @@ import { ACL_TOKENS, AUTH_METHODS, IMPORT_RECORDS, NODE_POOLS, VARIABLES } from 
 import { AuthMethods } from '../auth-methods/auth-methods.js';
 import { openSecrets } from '../auth-methods/method-secrets.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
-import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { ImportingRegion } from '../testing/importing-region.js';
 import { readVariable } from '../variables/change-variable.js';
 import { Variables } from '../variables/variables.js';
@@ -142,13 +141,11 @@ test('a pool that a node has created gets the settings of Nomad', async () => {
   expect((await region.import('node-pools', { Name: 'edge', Description: 'Shops' })).outcome).toBe('updated');
 });
 
-test('a frozen Nomad does not freeze the region, nor end its safeguards', async () => {
-  await enableSafeguards(region);
+test('a frozen Nomad does not freeze the region', async () => {
   const given = { SchedulerAlgorithm: 'spread', PauseEvalBroker: true, RejectJobRegistration: true };
   expect((await region.import('scheduler-configuration', given)).omissions).toHaveLength(2);
   expect(schedulerConfiguration(region.state.snapshot())).toMatchObject({
     algorithm: 'spread',
-    safeguards: { haltDrains: true },
     pauseEvalBroker: false,
     rejectJobRegistration: false,
   });

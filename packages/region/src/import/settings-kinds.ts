@@ -5,14 +5,13 @@ import {
   type Namespace,
   type SchedulerConfiguration,
 } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, encodeNamespace, encodeSchedulerConfiguration } from '@steppe/domain/internal';
+import { DEFAULT_NAMESPACE, encodeNamespace } from '@steppe/domain/internal';
 import type { RowIndexes, StateReader } from '@steppe/state';
 import { NAMESPACES, NODE_POOLS, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import { checkNamespace, namespacesOf, withKeptLimits } from '../jobs/namespaces.js';
 import { checkNodePool } from '../jobs/node-pools.js';
 import { checkedConfiguration } from '../jobs/scheduler-settings.js';
-import { withKeptSafeguards } from '../settings/safeguards.js';
 import { NO_INDEXES, type ObjectKind } from './object-kind.js';
 
 /** The JSON of an object without its indexes. */
@@ -71,13 +70,13 @@ export const SCHEDULER_KIND: ObjectKind = {
     const given = SCHEDULER_CONFIGURATION_WIRE.decode(json, 'SchedulerConfig');
     return {
       key: SCHEDULER_CONFIGURATION_KEY,
-      revision: encodeJson(encodeSchedulerConfiguration({ ...given, ...NO_INDEXES })),
+      revision: encodeJson(SCHEDULER_CONFIGURATION_WIRE.encode({ ...given, ...NO_INDEXES })),
       prepare(reader) {
         const stored = reader.get(SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY);
         // Operators freeze the old cluster during a move, which must not freeze the new one.
         const { pauseEvalBroker = false, rejectJobRegistration = false } = stored ?? {};
         const configuration = checkedConfiguration({
-          ...withKeptSafeguards(reader, given),
+          ...given,
           pauseEvalBroker,
           rejectJobRegistration,
         });

@@ -21,7 +21,7 @@ import { csiVolumeWarnings } from '../csi/job-warnings.js';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
-import { checkHostNetwork } from './host-network.js';
+import { hostNetworkProblems } from './host-network.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';
@@ -62,17 +62,15 @@ export function checkJob(reader: StateReader, given: Job, settings: JobSettings)
   // Nomad: `global` stands for the agent's own region.
   const job = canonical.region === 'global' ? { ...canonical, region: settings.region } : canonical;
   const { memoryOversubscription } = schedulerConfiguration(reader);
-  const network = checkHostNetwork(reader, job, namespace);
   return {
     job,
     problems: [
       ...jobProblems(job, { ...settings, surroundings: { namespace, hasNodePool: hasNodePool(reader, job.nodePool) } }),
-      ...network.problems,
+      ...hostNetworkProblems(job, namespace),
       ...regionProblems(job, settings),
       ...deliveryProblems(job),
     ],
     warnings: [
-      ...network.warnings,
       ...jobWarnings(job, { memoryOversubscription }),
       ...consulWarnings(reader, job),
       ...csiVolumeWarnings(reader, job),

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { JOB_WIRE, SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
+import { JOB_WIRE } from '@steppe/domain';
 import { parseNamespaceHcl } from '@steppe/domain/internal';
-import { SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
 import { jobSpec } from '@steppe/testing';
 import { Launches } from '../testing/launches.js';
 import { Namespaces } from './namespaces.js';
@@ -123,25 +122,23 @@ test.each([
 
 describe.each(['disabled_network_modes = ["host"]', 'enabled_network_modes = ["bridge"]'])('with %s', (rule) => {
   const BANNED = 'network mode "host", which is not allowed in namespace "default"';
-  const STRICT = SCHEDULER_CONFIGURATION_WIRE.decode({ Safeguards: { StrictNamespaces: true } }, 'SchedulerConfig');
-  const makeStrict = () => region.state.transact((tx) => tx.put(SCHEDULER_CONFIGURATION, STRICT));
   const inBridge = (mode: string | undefined) => ({
     Networks: [{ Mode: 'bridge' }],
     Tasks: [{ Name: 'main', Driver: 'docker', Config: { image: 'box:1', ...(mode && { network_mode: mode }) } }],
   });
   beforeEach(() => apply(`capabilities { ${rule} }`));
 
-  test('a group without a network counts as host: it gets a warning, and strict_namespaces refuses it', async () => {
-    expect(JSON.stringify(await register({ ParameterizedJob: {} }))).toContain('-strict-namespaces');
-    await makeStrict();
-    await expect(register({ ParameterizedJob: {} })).rejects.toThrow(BANNED);
+  test('a group without a network counts as host', async () => {
+    await expect(register({})).rejects.toThrow(`${BANNED}: add network { mode = "bridge" }, or `);
+    await apply('');
+    await register({ ParameterizedJob: {} });
+    await apply(`capabilities { ${rule} }`);
     await expect(dispatch(50)).rejects.toThrow(BANNED);
     await apply('');
     await dispatch(50);
   });
 
   test('a container cannot leave the network of its group', async () => {
-    await makeStrict();
     for (const mode of ['host', '${meta.mode}', 'ns:/proc/1/ns/net'])
       await expect(register({}, inBridge(mode))).rejects.toThrow(BANNED);
     for (const mode of [undefined, 'none', 'container:side-${NOMAD_ALLOC_ID}']) await register({}, inBridge(mode));

@@ -6,7 +6,6 @@ import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/st
 import { regionError } from '../errors.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
 import { InitialRow, type InitialRowDeps } from '../settings/initial-row.js';
-import { withKeptSafeguards } from '../settings/safeguards.js';
 
 export interface SchedulerSettingsOptions {
   /** Configuration of a new region. */
@@ -41,19 +40,14 @@ export class SchedulerSettings implements Startable {
 
   /**
    * @param cas - writes only if the configuration has this index
-   * @param omittedSafeguards - the names of those that keep their stored value
    * @returns whether it was written
    * @throws SCHEDULER_ALGORITHM_INVALID, and what a transaction throws
    */
-  set(
-    given: SchedulerConfiguration,
-    cas: number | undefined,
-    omittedSafeguards?: readonly string[],
-  ): Promise<Indexed<boolean>> {
+  set(given: SchedulerConfiguration, cas: number | undefined): Promise<Indexed<boolean>> {
     const configuration = checkedConfiguration(given);
     return this.#state.transact((tx) => {
       if (cas !== undefined && schedulerConfiguration(tx).modifyIndex !== cas) return false;
-      tx.put(SCHEDULER_CONFIGURATION, withKeptSafeguards(tx, configuration, omittedSafeguards));
+      tx.put(SCHEDULER_CONFIGURATION, configuration);
       return true;
     });
   }

@@ -8,7 +8,7 @@ import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';
-import { checkHostNetwork } from './host-network.js';
+import { hostNetworkProblems } from './host-network.js';
 import { hasNodePool } from './node-pools.js';
 
 /** The caller on whose behalf a job is stored. */
@@ -67,10 +67,7 @@ export function rejectionReason(reader: StateReader, job: Job): string | undefin
   const hasPool = hasNodePool(reader, placed.nodePool);
   const problems =
     namespace !== undefined && hasPool
-      ? [
-          ...NAMESPACE_RULE.admit({ job: placed, namespace }).refusals,
-          ...checkHostNetwork(reader, job, namespace).problems,
-        ]
+      ? [...NAMESPACE_RULE.admit({ job: placed, namespace }).refusals, ...hostNetworkProblems(job, namespace)]
       : jobContextProblems(placed, { namespace, hasNodePool: hasPool });
   return problems.length === 0 ? undefined : problemText(problems);
 }

@@ -9,11 +9,8 @@ type HealthRules = Pick<MigrateStrategy, 'healthCheck' | 'minHealthyTimeMs' | 'h
 const DEFAULT_RULES: HealthRules = { healthCheck: 'checks', minHealthyTimeMs: 10_000, healthyDeadlineMs: 300_000 };
 
 /**
- * The time from which a drain counts a service allocation as available, in Unix milliseconds; `Infinity` if it must
+ * The time from which a service allocation counts as running steadily, in Unix milliseconds; `Infinity` if it must
  * change first.
- *
- * Nomad: a drain waits for a replacement until it is healthy or its `healthy_deadline` has passed. A node decides only
- * once, so waiting longer would not help.
  * @param group - the group in the allocation's version of the job
  */
 export function availableFromMs(allocation: Allocation, group: TaskGroup | undefined): number {

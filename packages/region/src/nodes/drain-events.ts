@@ -17,9 +17,6 @@ export const haltEvent = (unhealthy: Allocation): NodeEventInput =>
     unhealthy_alloc: unhealthy.id,
   });
 
-export const continuationEvent = (unhealthy: Allocation): NodeEventInput =>
-  drainEvent(`Drain continues although ${label(unhealthy)} is unhealthy`, { unhealthy_alloc: unhealthy.id });
-
 /** An ordinary wait names no allocation, because one event for each would push all others out. */
 export const waitEvent = ({ allocation, isTroubled }: Wait): NodeEventInput =>
   isTroubled

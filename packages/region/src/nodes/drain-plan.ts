@@ -11,7 +11,6 @@ import { isAhead } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
-import { hasSafeguard } from '../settings/safeguards.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
@@ -52,7 +51,7 @@ export interface Wait {
 export interface DrainPlan {
   /** Allocations to migrate or to give a successor, by node ID. */
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
-  /** By node ID: an unhealthy allocation for which `halt_drains` makes the drain wait. */
+  /** By node ID: an unhealthy allocation for which the drain waits. */
   readonly halted: ReadonlyMap<string, Allocation>;
   /** By node ID: one of the allocations that await their successors, a troubled one if there is any. */
   readonly waits: ReadonlyMap<string, Wait>;
@@ -272,7 +271,7 @@ class DrainPlanner {
         maxParallel: group.migrate?.maxParallel ?? 1,
       },
     );
-    const unhealthy = chosen.length === 0 ? live.find((each) => this.#halts(each)) : undefined;
+    const unhealthy = chosen.length === 0 ? live.find(isUnhealthy) : undefined;
     if (unhealthy !== undefined) for (const { nodeId } of candidates) this.halted.set(nodeId, unhealthy);
     for (const each of chosen) {
       if (each.awaitsSuccessor === true) this.steps.set(each, 'stops first');
@@ -303,13 +302,9 @@ class DrainPlanner {
     return !isIdle(allocation) && !isCanary(allocation) && !this.#isNodeLeaving(allocation.nodeId);
   }
 
-  #halts({ deploymentStatus }: Allocation): boolean {
-    return deploymentStatus?.healthy === false && hasSafeguard(this.#reader, 'haltDrains');
-  }
-
   /** @param group - the group in the allocation's version of the job */
   #isAvailable(allocation: Allocation, group: TaskGroup | undefined): boolean {
-    if (isLeaving(allocation) || this.#isNodeLeaving(allocation.nodeId) || this.#halts(allocation)) return false;
+    if (isLeaving(allocation) || this.#isNodeLeaving(allocation.nodeId) || isUnhealthy(allocation)) return false;
     const fromMs = availableFromMs(allocation, group);
     this.#recheckAt(fromMs);
     return fromMs <= this.#nowMs;
@@ -347,6 +342,8 @@ const isLeaving = (allocation: Allocation): boolean =>
 /** Allocations of such a node keep the status `running` until a scheduler has seen it. */
 const isGone = (node: Node | undefined): boolean =>
   node === undefined || node.status === 'down' || node.status === 'disconnected';
+
+const isUnhealthy = ({ deploymentStatus }: Allocation): boolean => deploymentStatus?.healthy === false;
 
 const isCanary = ({ deploymentStatus }: Allocation): boolean => deploymentStatus?.canary === true;
 

@@ -1,7 +1,6 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { TASK_STATE_WIRE, type Allocation } from '@steppe/domain';
 import { Secret } from '@steppe/values';
-import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { NodeAvailability } from './node-availability.js';
 import { SelfDrains } from './self-drains.js';
@@ -103,14 +102,6 @@ test('a service that its node has stopped for stop_on_client_after is replaced',
 });
 
 describe('a drain', () => {
-  test('says in an event that it goes on beside an unhealthy replacement', async () => {
-    await runService(CHECKED);
-    await startDrain();
-    await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });
-    await wait(12);
-    expect(region.node('n1')?.events.at(-1)?.message).toMatch(/^Drain continues although allocation .* is unhealthy$/);
-  });
-
   test('stops the next allocation when the replacement is healthy, not when it runs', async () => {
     await runService(CHECKED);
     await startDrain();
@@ -137,16 +128,6 @@ describe('a drain', () => {
     await Promise.all([drain('n1'), drain('n2', -1)]);
     await wait(5);
     expect(originals()).toMatchObject([{ nodeId: 'n1' }]);
-  });
-
-  test('goes on when a running replacement has missed its healthy_deadline', async () => {
-    await runService(CHECKED);
-    await startDrain();
-    await wait(60);
-    expect(originals()).toHaveLength(1);
-    await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });
-    await wait(1);
-    expect(originals()).toHaveLength(0);
   });
 
   test.each(['failed', 'pending'] as const)('waits for its deadline if the replacement is %s', async (status) => {
@@ -276,8 +257,7 @@ describe('a node that drains itself', () => {
   });
 });
 
-test('with halt_drains, a drain waits beside an unhealthy replacement until its deadline, and says so once', async () => {
-  await enableSafeguards(region);
+test('a drain waits beside an unhealthy replacement until its deadline, and says so once', async () => {
   await runService(CHECKED);
   await startDrain(100_000);
   await region.report(replacement(), 'running', { isHealthy: false, atMs: region.clock.now() });

@@ -1,5 +1,5 @@
-import type { Allocation, Evaluation, JobKey } from '@steppe/domain';
-import { isTerminalAllocation, withTransition } from '@steppe/domain/internal';
+import type { Allocation, Evaluation } from '@steppe/domain';
+import { withTransition } from '@steppe/domain/internal';
 import type { Clock, Logger, Phase, Random, Startable, Timer } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import {
@@ -11,14 +11,13 @@ import {
   type StateStore,
   type StateTransaction,
 } from '@steppe/state';
-import { ALLOCATIONS, CSI_ATTACHMENTS, jobKey, NODES, SCHEDULER_CONFIGURATION } from '@steppe/state/internal';
+import { ALLOCATIONS, CSI_ATTACHMENTS, jobKey, NODES } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
-import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
-import { continuationEvent, haltEvent, stopFirstEvent, waitEvent } from './drain-events.js';
+import { haltEvent, stopFirstEvent, waitEvent } from './drain-events.js';
 import { confirmDrained, confirmMigrations, planDrains } from './drain-plan.js';
-import { awaitingSuccessors, isReleased, jobKeyOf, releaseWrites } from './drain-successors.js';
+import { awaitingSuccessors, isReleased, releaseWrites } from './drain-successors.js';
 import { groupBy, type Some } from './group-by.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
@@ -90,7 +89,7 @@ export class NodeDrainer implements Startable {
         const { namespace = '', jobId = '' } = snapshot.get(EVALUATIONS, key) ?? {};
         return this.#jobs.has(jobKey({ namespace, id: jobId }));
       }
-      if (table === CSI_ATTACHMENTS.name || table === SCHEDULER_CONFIGURATION.name) return true;
+      if (table === CSI_ATTACHMENTS.name) return true;
       if (table === JOBS.name) return this.#jobs.has(key);
       if (table !== ALLOCATIONS.name) return false;
       const allocation = snapshot.get(ALLOCATIONS, key);
@@ -229,9 +228,6 @@ function markMigrations(tx: StateTransaction, ids: readonly string[], { nowMs, r
         : { ...withTransition(allocation, { migrate: true }), modifyTimeMs: nowMs },
     ),
   );
-  const stopping = confirmed.filter(({ step }) => step !== 'awaits successor').map(({ allocation }) => allocation);
-  for (const allocations of groupByJob(stopping))
-    recordUnhealthy(tx, nodeIdsOf(allocations), jobKeyOf(allocations[0]), nowMs);
   for (const { allocation, step } of confirmed)
     if (step === 'stops first') recordEvent(tx, allocation.nodeId, stopFirstEvent(allocation), nowMs);
   evaluateDrained(
@@ -273,17 +269,6 @@ const nodeIdsOf = (allocations: readonly Allocation[]): readonly string[] => [
 const groupByJob = (allocations: readonly Allocation[]): readonly Some<Allocation>[] => [
   ...groupBy(allocations, ({ namespace, jobId }) => jobKey({ namespace, id: jobId })).values(),
 ];
-
-/** Tells the operator that a drain continues past `healthy_deadline`, which can take a service down. */
-function recordUnhealthy(tx: StateTransaction, nodeIds: readonly string[], job: JobKey, nowMs: number): void {
-  const allUnhealthy = [...allocationsOfJob(tx, job)].filter(
-    (each) => each.deploymentStatus?.healthy === false && !isTerminalAllocation(each),
-  );
-  for (const nodeId of nodeIds) {
-    const unhealthy = allUnhealthy.find((each) => each.nodeId !== nodeId);
-    if (unhealthy !== undefined) recordEvent(tx, nodeId, continuationEvent(unhealthy), nowMs);
-  }
-}
 
 function recordEvent(tx: StateTransaction, nodeId: string, event: NodeEventInput, nowMs: number): void {
   const node = tx.get(NODES, nodeId);

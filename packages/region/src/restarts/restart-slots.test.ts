@@ -4,7 +4,6 @@ import { SERVICE_REGISTRATION_WIRE, SLOT_LEASE_MS, type SlotReply } from '@stepp
 import { ALLOCATIONS, RESTART_SLOTS, SERVICE_INSTANCES } from '@steppe/state/internal';
 import { SeededRandom } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { enableSafeguards } from '../testing/enable-safeguards.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { RestartSlots } from './restart-slots.js';
 
@@ -95,19 +94,7 @@ test('a node acts only for its own allocations', async () => {
   expect(holders()).toEqual([a.id]);
 });
 
-test('a slot ends with its lease, and at its deadline even if it is renewed', async () => {
-  const [a, b] = await place();
-  await acquire(a);
-  await region.settle(SLOT_LEASE_MS + 1_000);
-  expect(await status(b)).toBe('granted');
-  await renewFor(b, DEADLINE_MS);
-  expect(holders()).toEqual([b.id]);
-  await renewFor(b, 10_000);
-  expect(holders()).toEqual([]);
-});
-
-test('with halt_restarts, a slot outlasts its deadline, but not its lease', async () => {
-  await enableSafeguards(region);
+test('a slot outlasts its deadline, but not its lease', async () => {
   const [a, b] = await place();
   const reply = await acquire(a);
   await renewFor(a, 2 * DEADLINE_MS);
@@ -116,8 +103,7 @@ test('with halt_restarts, a slot outlasts its deadline, but not its lease', asyn
   expect(await status(b)).toBe('granted');
 });
 
-test('with halt_restarts, a failed allocation keeps its slot until a replacement keeps running', async () => {
-  await enableSafeguards(region);
+test('a failed allocation keeps its slot until a replacement keeps running', async () => {
   const [a, b] = await place();
   await acquire(a);
   await region.report(a, 'failed');

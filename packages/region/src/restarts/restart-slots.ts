@@ -17,7 +17,6 @@ import { regionError } from '../errors.js';
 import { availableFromMs } from '../nodes/alloc-availability.js';
 import { requireNodeSecret } from '../nodes/node-secrets.js';
 import { jobOfAllocation, readJob } from '../scheduling/job-rows.js';
-import { hasSafeguard } from '../settings/safeguards.js';
 
 export interface RestartSlotsDeps {
   readonly state: StateStore;
@@ -114,7 +113,7 @@ export class RestartSlots implements Startable {
         return {
           status: 'granted',
           remainingMs: Math.max(0, deadlineAtMs - clock.now()),
-          ...(hasSafeguard(snapshot, 'haltRestarts') && { isUntilHealthy: true }),
+          isUntilHealthy: true,
         };
     }
     const [holder] = holders(snapshot)
@@ -211,14 +210,13 @@ function isSlotHeld(
   { isRenewed, nowMs }: { readonly isRenewed: boolean; readonly nowMs: number },
 ): boolean {
   const allocation = reader.get(ALLOCATIONS, allocId);
-  const isOverdue = nowMs >= deadlineAtMs;
-  if (allocation === undefined || (isOverdue && !hasSafeguard(reader, 'haltRestarts'))) return false;
+  if (allocation === undefined) return false;
   if (allocation.clientStatus !== 'failed') return isRenewed && !isTerminalAllocation(allocation);
   // Otherwise a secret that makes tasks crash would pass through the group as fast as they fail.
   const replacements = replacementsOf(reader, allocation);
   if (replacements.some((each) => each.clientStatus === 'running' && each.deploymentStatus?.healthy === true))
     return false;
-  return !isOverdue || isStillDown(reader, replacements.at(-1) ?? allocation, nowMs);
+  return nowMs < deadlineAtMs || isStillDown(reader, replacements.at(-1) ?? allocation, nowMs);
 }
 
 function replacementsOf(reader: StateReader, failed: Allocation): readonly Allocation[] {

@@ -13,7 +13,6 @@ export interface Enrollment {
   readonly hasAcls: boolean;
   /** The server's `dns.node_namespaces`. */
   readonly dnsNamespaces: string[];
-  readonly hasStrictNamespaces: boolean | undefined;
   readonly servers: readonly { readonly rpc: Endpoint; readonly gossip: Endpoint; readonly outerRpc?: Endpoint }[];
   readonly introductionToken: string | undefined;
   /** The pool that the introduction is for. */
@@ -75,7 +74,6 @@ const REPLY = v.object({
   Servers: SERVERS,
   ACLEnabled: v.boolean(),
   DNSNamespaces: DNS_NAMESPACES,
-  StrictNamespaces: v.optional(v.boolean()),
   Datacenter: matching(/^[^\p{C}"\\${}*]{1,128}$/u),
   FixedDatacenter: FIXED,
   NodeClass: FIXED,
@@ -112,7 +110,6 @@ export function decodeEnrollment(fields: object, expected: Expected): Enrollment
     hasAcls: reply.ACLEnabled,
     servers: reply.Servers,
     dnsNamespaces: reply.DNSNamespaces,
-    hasStrictNamespaces: reply.StrictNamespaces,
     introductionToken: reply.IntroductionToken || undefined,
     nodePool: reply.IntroductionToken === '' ? 'default' : decodeValue(INTRODUCTION, fields, { describe }).NodePool,
     ...(expected.role === 'server' && { ofServer: decodeServerSecrets(fields, ca) }),

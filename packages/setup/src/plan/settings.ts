@@ -39,8 +39,6 @@ export const SETTINGS = v.object({
   enforcement: v.nullish(v.string(), 'strict'),
   /** The namespaces whose services the servers let nodes read. Without any, a client serves no DNS. */
   dnsNamespaces: TEXTS,
-  /** The region's safeguard. Without it, a new node must run the jobs that the older nodes run. */
-  hasStrictNamespaces: v.optional(v.boolean()),
   /** A cluster that was configured by hand may lack these two. */
   hasAcls: v.nullish(v.boolean(), true),
   hasStateSecret: v.nullish(v.boolean(), true),

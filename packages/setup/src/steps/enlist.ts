@@ -112,7 +112,6 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
     regionId: answerIn(await fetchJoinStatus(enrollment.api, undefined))?.regionId ?? '',
     hasAcls,
     dnsNamespaces: enrollment.dnsNamespaces,
-    hasStrictNamespaces: enrollment.hasStrictNamespaces,
     nodePool,
     nodeClass: fixed.nodeClass || undefined,
     datacenter: flags.datacenter ?? enrollment.datacenter,

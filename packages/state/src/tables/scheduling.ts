@@ -7,14 +7,27 @@ import {
   type SchedulerConfiguration,
 } from '@steppe/domain';
 import { defineTable } from '../table/table.js';
-import { schemaCodec } from '../table/wire-codec.js';
+import { schemaCodec, UNINDEXED, wireCodec } from '../table/wire-codec.js';
+
+/** A server of 0.6.0 applies its safe rules only while the row has these, and it may lead again during an upgrade. */
+const SAFEGUARDS = {
+  HaltDrains: true,
+  HaltRestarts: true,
+  HoldCSIVolumes: true,
+  KeepMountFlags: true,
+  StrictNamespaces: true,
+};
 
 /** A single row with the key {@link SCHEDULER_CONFIGURATION_KEY}; the defaults apply if it is missing. */
 export const SCHEDULER_CONFIGURATION = defineTable<SchedulerConfiguration>({
   name: 'scheduler_configuration',
   isBuiltIn: true,
   key: () => SCHEDULER_CONFIGURATION_KEY,
-  codec: schemaCodec(SCHEDULER_CONFIGURATION_WIRE, 'SchedulerConfig'),
+  codec: wireCodec(
+    (row) => ({ ...SCHEDULER_CONFIGURATION_WIRE.encode({ ...row, ...UNINDEXED }), Safeguards: SAFEGUARDS }),
+    (value) => SCHEDULER_CONFIGURATION_WIRE.decode(value, 'SchedulerConfig'),
+    [],
+  ),
 });
 export const SCHEDULER_CONFIGURATION_KEY = 'scheduler';
 

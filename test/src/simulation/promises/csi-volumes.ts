@@ -3,7 +3,7 @@ import type { Allocation, Node, TaskGroup } from '@steppe/domain';
 import { ALLOCATIONS, CSI_ATTACHMENTS, CSI_VOLUMES, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
 import type { Mount } from '../csi/model-mounts.js';
 import { collide, CSI_LABEL, isSingleNode, PLUGIN } from '../csi/volume-uses.js';
-import { allocationsOn, configurationOf, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
+import { allocationsOn, csiVolumeIn, deadlineOf, hasEnded, isLive, label } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { expectThat, Violation, type View } from './ledger.js';
 import { volumeUses } from './room.js';
@@ -44,22 +44,21 @@ const areActive = (mounts: readonly Mount[]): boolean =>
 function recordAbandoned({ state, region, ledger }: View): void {
   for (const node of region.nodes.values()) {
     const isDown = ['down', 'disconnected'].includes(state.get(NODES, node.id)?.status ?? 'down');
-    for (const {
-      allocation: { id },
-      group,
-    } of [...node.tasks.values(), ...node.mounts.all.keys()]) {
+    for (const task of [...node.tasks.values(), ...node.mounts.all.keys()]) {
+      const { id } = task.allocation;
       const stored = state.get(ALLOCATIONS, id);
-      if (isProtected(state, group)) continue;
+      if (isProtected(task.group, node.mounts.all.get(task))) continue;
       if (stored?.clientStatus === 'lost' || (isDown && !(stored && isLive(stored)))) ledger.abandoned.add(id);
     }
   }
 }
 
-/** With `hold_csi_volumes`, the servers never give up on the only writer of a volume if it must not be replaced. */
-function isProtected(state: View['state'], { disconnect, volumes }: TaskGroup): boolean {
+/** The servers never give up on a writer that must not be replaced, or that nothing else would stop. */
+function isProtected({ disconnect, volumes }: TaskGroup, mount: Mount | undefined): boolean {
   const request = volumes[CSI_LABEL];
-  const isOnlyWriter = request?.readOnly === false && !request.accessMode.endsWith('multi-writer');
-  return isOnlyWriter && disconnect?.replace === false && configurationOf(state).safeguards?.holdCsiVolumes === true;
+  const isUnfenced = mount?.needsAttachment === false && !disconnect?.stopOnClientAfterMs;
+  const isExclusive = request?.readOnly === false && /^single-node-.*writer$|single-writer$/.test(request.accessMode);
+  return isExclusive && (disconnect?.replace === false || isUnfenced);
 }
 
 const isHeld = ({ state, region }: View, id: string): boolean =>

@@ -7,7 +7,6 @@ import { MIN_HEALTHY_MS } from '../model-task.js';
 import {
   allocationsOf,
   allocationsOn,
-  configurationOf,
   deadlineOf,
   groupIn,
   hasEnded,
@@ -42,10 +41,8 @@ function serves(view: View, allocation: Allocation, atMs: number): boolean {
     deadlineOf(node as Node) <= view.region.nowMs
   )
     return false;
-  if (deploymentStatus?.healthy === true) return true;
+  if (deploymentStatus?.healthy !== undefined) return deploymentStatus.healthy;
   const stableMs = (taskStates['main']?.startedAtMs ?? 0) + MIN_HEALTHY_MS;
-  if (deploymentStatus?.healthy === false)
-    return !configurationOf(view.state).safeguards?.haltDrains && stableMs <= atMs;
   const overdueMs = Math.max(stableMs, createTimeMs + 5 * MINUTE);
   const { services, update, migrate } = specOf(view, allocation).group;
   const rules = allocation.deploymentId === '' || update?.healthCheck === 'manual' ? migrate : update;
@@ -89,29 +86,6 @@ export function checkPace(view: View, marked: Allocation, before: StateSnapshot)
     budgetOf(earlier, old, region.nowMs) - (serves(earlier, old, region.nowMs) ? together.length : 0),
   );
   expectThat(budget >= 0, 'a drain respects max_parallel', label(marked));
-}
-
-/** A node tells that its drain goes on although the job is unhealthy elsewhere. */
-export function checkWarning({ state }: View, marked: Allocation, before: StateSnapshot): void {
-  const isUnhealthy = (each: StateSnapshot, jobId?: string): boolean =>
-    each
-      .rows(ALLOCATIONS)
-      .some(
-        (other) =>
-          other.jobId === (jobId ?? other.jobId) &&
-          other.nodeId !== marked.nodeId &&
-          isLive(other) &&
-          other.deploymentStatus?.healthy === false,
-      );
-  const events = state.get(NODES, marked.nodeId)?.events ?? [];
-  const warnings = events.filter(({ message }) => message.startsWith('Drain continues'));
-  const isNew =
-    events.at(-1) === warnings.at(-1) &&
-    events.at(-1)?.timestampMs !== before.get(NODES, marked.nodeId)?.events.at(-1)?.timestampMs;
-  const isTrue = isNew
-    ? [before, state].some((each) => isUnhealthy(each)) && events.at(-1)?.message !== events.at(-2)?.message
-    : warnings.length > 0 || ![before, state].every((each) => isUnhealthy(each, marked.jobId));
-  expectThat(isTrue, 'a drain warns of an unhealthy job', label(marked));
 }
 
 /** The attachments that must leave a draining node. */

@@ -5,7 +5,7 @@ import { PLUGIN } from '../csi/volume-uses.js';
 import { allocationsOn, deadlineOf, hasEnded, isLive, jobIn, label, mustLeave, unknownSinceMs } from '../rows.js';
 import { REJECTION_TRACKER } from '../server.js';
 import { MINUTE } from '../time.js';
-import { checkDrained, checkPace, checkPluginMark, checkWarning } from './drains.js';
+import { checkDrained, checkPace, checkPluginMark } from './drains.js';
 import { expectThat, PLAN_AGE_MS, type View } from './ledger.js';
 import { DRAINED } from './logs.js';
 import { specOf } from './room.js';
@@ -94,7 +94,6 @@ export function checkMark(view: View, marked: Allocation, before: View['state'])
   const nodes = [before, state].flatMap((each) => each.get(NODES, marked.nodeId) ?? []);
   const draining = nodes.filter((node) => mustLeave(marked, node));
   expectThat(draining.length > 0, 'a drain moves only what must leave', label(marked));
-  checkWarning(view, marked, before);
   if (marked.jobId === PLUGIN) return checkPluginMark(view, draining.at(-1) as Node, before);
   if (draining.some((node) => deadlineOf(node) <= region.nowMs)) return;
   checkStartedFirst(view, marked, before);

@@ -52,7 +52,7 @@ export function checkPromptness(view: View): void {
     expectThat(!isDue, 'an evaluation runs when it is due', `${triggeredBy} of ${jobId}`);
   }
   for (const check of [checkDetaching, checkLogged, checkKeptOut]) check(view);
-  checkSlotsFreed(view, pastMs);
+  checkSlotsFreed(view);
   for (const node of state.rows(NODES)) checkNode(view, node, pastMs);
   for (const deployment of state.rows(DEPLOYMENTS)) if (isActive(deployment)) checkDeployment(view, deployment, pastMs);
   for (const job of jobsIn(state)) {

@@ -3,7 +3,7 @@ import type { Allocation } from '@steppe/domain';
 import type { StateSnapshot } from '@steppe/state';
 import { ALLOCATIONS, RESTART_SLOTS } from '@steppe/state/internal';
 import type { QueuedReply } from '../network.js';
-import { allocationsOf, configurationOf, isLive, jobIn, label } from '../rows.js';
+import { allocationsOf, isLive, jobIn, label } from '../rows.js';
 import { MINUTE, SECOND } from '../time.js';
 import { expectThat, hasJustChanged, LULL_MS, PLAN_AGE_MS, slotKey, Violation, type View } from './ledger.js';
 import { specOf } from './room.js';
@@ -149,29 +149,25 @@ export function checkQueued(view: View, id: string, reply: QueuedReply): void {
   );
 }
 
-export function checkSlotsFreed({ state, region }: View, pastMs: number): void {
+export function checkSlotsFreed({ state, region }: View): void {
   // Leases and queues stand still while polling is suspended.
   if (region.time.idleMs > 1.5 * LULL_MS) return;
-  for (const { allocId, deadlineAtMs } of state.rows(RESTART_SLOTS)) {
+  for (const { allocId } of state.rows(RESTART_SLOTS)) {
     const allocation = state.get(ALLOCATIONS, allocId);
     const isNeeded =
       allocation !== undefined &&
       (allocation.clientStatus === 'failed' ? awaitsReplacement(state, allocation) : isLive(allocation));
-    const isInTime = deadlineAtMs > pastMs || configurationOf(state).safeguards?.haltRestarts === true;
-    expectThat(isNeeded && isInTime, 'a restart slot is freed', allocId);
+    expectThat(isNeeded, 'a restart slot is freed', allocId);
   }
 }
 
-/** With `halt_restarts`, a group waits while an allocation that has failed in its turn has no running replacement. */
+/** A group waits while an allocation that has failed in its turn has no running replacement. */
 export function isHalted(state: StateSnapshot, { jobId, taskGroup }: Allocation): boolean {
   const isDown = (each: Allocation): boolean => {
     const next = state.get(ALLOCATIONS, each.nextAllocation);
     return next === undefined ? each.clientStatus !== 'running' : isDown(next);
   };
-  return (
-    configurationOf(state).safeguards?.haltRestarts === true &&
-    allocationsOf(state, jobId, taskGroup).some(
-      (each) => state.get(RESTART_SLOTS, each.id) !== undefined && each.clientStatus === 'failed' && isDown(each),
-    )
+  return allocationsOf(state, jobId, taskGroup).some(
+    (each) => state.get(RESTART_SLOTS, each.id) !== undefined && each.clientStatus === 'failed' && isDown(each),
   );
 }

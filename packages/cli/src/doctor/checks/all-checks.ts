@@ -4,7 +4,6 @@ import { BACKUP_CHECK } from './backup-check.js';
 import type { Check } from './check.js';
 import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
-import { SAFEGUARDS_CHECK } from './safeguards-check.js';
 import { DOMAIN_CHECK } from './domain-check.js';
 import { EXPOSURE_CHECKS } from './exposure-checks.js';
 import { EXTENSION_CHECKS } from './extension-checks.js';
@@ -35,7 +34,6 @@ export const CHECKS: readonly Check[] = [
   ...NODE_CHECKS,
   VAULT_CHECK,
   ...CSI_CHECKS,
-  SAFEGUARDS_CHECK,
   VOLUME_CHECK,
   ...JOB_CHECKS,
   APP_CHECK,

@@ -5,7 +5,6 @@ import type {
   CSIVolumeListStub,
   NodeListStub,
   OperatorHealthReply,
-  SchedulerConfiguration,
 } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { DomainFacts } from '@steppe/apps/internal';
@@ -35,7 +34,6 @@ export interface RegionFacts {
   /** Those with fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
-  readonly scheduler?: Fact<SchedulerConfiguration> | undefined;
   readonly domains?: DomainFacts | undefined;
   readonly apps?: Fact<readonly AppFacts[]>;
   readonly backups?: Fact<BackupRecords>;
@@ -94,7 +92,6 @@ export async function collectRegionFacts(
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
   const domains = reader.domains();
-  const scheduler = reading.leader.then((leader) => (valueOf(leader)?.address ? reader.scheduler() : undefined));
   const apps = reader.apps();
   const backups = reader.backups();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
@@ -128,7 +125,6 @@ export async function collectRegionFacts(
     seesAllJobs,
     csiPlugins,
     csiVolumes,
-    scheduler: await scheduler,
     domains: await domains,
     apps: await apps,
     backups: await backups,

@@ -9,7 +9,6 @@ import {
   type Page,
   type RaftServer,
   type RequestOptions,
-  type SchedulerConfiguration,
 } from '@steppe/api';
 import { reportIn, unlessMissing } from '@steppe/api/internal';
 import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
@@ -217,13 +216,6 @@ export class RegionReader {
       );
       return plugins.filter((plugin) => plugin !== undefined);
     });
-  }
-
-  scheduler(): Promise<Fact<SchedulerConfiguration>> {
-    return this.read(
-      'operator:read',
-      async (options) => (await this.client.get('/v1/operator/scheduler/configuration', {}, options)).SchedulerConfig,
-    );
   }
 
   csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
