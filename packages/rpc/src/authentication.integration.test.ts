@@ -429,7 +429,7 @@ describe('authentication', () => {
       const address = await remoteListener({});
       await expect(dialler().dial({ address, direction: 'forward' })).rejects.toMatchObject({
         code: 'RPC_PEER_REFUSED',
-        message: `rpc: ${address}: it refused this agent: it is on another machine, and this agent has neither TLS nor a cluster key`,
+        message: `rpc: ${address}: it refused this agent: it is on another machine, and this agent has neither TLS nor a cluster key; servers need server.encrypt, or insecure = true to accept everybody`,
       });
     });
 

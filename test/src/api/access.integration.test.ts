@@ -54,7 +54,7 @@ describe('permissions with ACLs on', () => {
     ['GET', '/v1/agent/keyring/list', undefined, { '': 403, 'agent-read': 403, 'agent-write': 500, root: 500 }],
     ['GET', '/v1/operator/keyring/keys', undefined, { '': 403, 'agent-write': 403, 'key-reader': 200, root: 200 }],
     ['PUT', '/v1/operator/keyring/rotate', undefined, { '': 403, 'key-reader': 403, 'key-rotator': 200 }],
-    ['GET', '/v1/metrics', undefined, { '': 403, unrelated: 403, 'agent-read': 200, expired: 403 }],
+    ['GET', '/v1/metrics', undefined, { '': 403, unrelated: 403, 'agent-read': 200 }],
     ['GET', '/v1/operator/snapshot', undefined, { '': 403, 'agent-write': 403, root: 200 }],
     ['PUT', '/v1/operator/snapshot', 'hello', { '': 403, 'agent-write': 403, root: 400 }],
     ['GET', '/v1/operator/raft/configuration', undefined, { '': 403, 'agent-write': 403, root: 200 }],

@@ -61,7 +61,7 @@ export const keyringRemove = change('remove', 'Removes a gossip encryption key t
 export const keyringRotate = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '[<key>]',
-  help: 'Replaces the gossip encryption key of the pool: installs the new key, switches to it and removes all other keys, checking all members in between. Client agents without TLS need the client key of the new key first.',
+  help: 'Replaces the gossip encryption key of the pool: installs the new key, switches to it and removes all other keys, checking all members in between. Without TLS, it is refused until all nodes have the client key of the new key.',
   run: async ({ flags, args, io }) => {
     const key = args[0] ?? randomBytes(KEY_BYTES).toString('base64');
     io.writeOut('Rotating the gossip encryption key...\n');

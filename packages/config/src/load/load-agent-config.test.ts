@@ -34,7 +34,7 @@ describe('defaults', () => {
     ['client.maxKillTimeoutMs', 30_000],
     ['client.minDynamicPort', 20_000],
     ['client.noHostUuid', true],
-    ['acl', expect.objectContaining({ enabled: false, tokenTtlMs: 30_000, tokenMaxExpirationTtlMs: 86_400_000 })],
+    ['acl', expect.objectContaining({ enabled: undefined, tokenTtlMs: 30_000, tokenMaxExpirationTtlMs: 86_400_000 })],
     ['tls.tlsMinVersion', 'tls12'],
     ['limits.httpsHandshakeTimeoutMs', 5_000],
     ['limits.httpMaxConnsPerClient', 100],

@@ -28,17 +28,19 @@ export class CheckedKeyOperations implements KeyOperations {
   }
 
   async use(key: Secret): Promise<KeyringReply> {
+    const { keyring } = this.#deps;
+    keyring?.checkChange([bytesOf(key), ...keyring.keys.filter((each) => !each.equals(bytesOf(key)))]);
     return this.#checkReply('use', await this.#deps.queries.use(key));
   }
 
   async remove(key: Secret): Promise<KeyringReply> {
     const { keyring } = this.#deps;
-    keyring?.checkRemaining(keyring.keys.filter((each) => each === keyring.primary || !each.equals(bytesOf(key))));
+    keyring?.checkChange(keyring.keys.filter((each) => each === keyring.primary || !each.equals(bytesOf(key))));
     return this.#checkReply('remove', await this.#deps.queries.remove(key));
   }
 
   async rotate(key: Secret): Promise<KeyringReply> {
-    this.#deps.keyring?.checkRemaining([bytesOf(key)]);
+    this.#deps.keyring?.checkChange([bytesOf(key)]);
     await this.#deps.queries.rotate(key);
     return this.list();
   }

@@ -82,7 +82,9 @@ test('a full keyring takes no further key', () => {
 
 test('a guard keeps a key whose removal another member asks for', () => {
   const [primary, needed] = [Buffer.alloc(16, 1), Buffer.alloc(16, 2)];
-  const ring = new LocalKeyring([primary, needed], { guard: (remaining) => `${remaining.length} is too few` });
+  const ring = new LocalKeyring([primary, needed], {
+    guard: (before, after) => (after.length < before.length ? `${after.length} is too few` : undefined),
+  });
   expect(() => ring.remove(needed)).toThrow('1 is too few');
   expect([ring.remove(Buffer.alloc(16, 3)), ring.keys]).toEqual(['done', [primary, needed]]);
 });

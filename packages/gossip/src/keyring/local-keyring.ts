@@ -15,8 +15,8 @@ export type KeyChangeResult =
   | 'requested key is not in the keyring'
   | 'removing the primary key is not allowed';
 
-/** Returns a reason to keep more keys than these. */
-export type KeyGuard = (remaining: readonly Secret[]) => string | undefined;
+/** Returns a reason against a change of the ring. Both lists begin with their primary key. */
+export type KeyGuard = (before: readonly Secret[], after: readonly Secret[]) => string | undefined;
 
 export interface LocalKeyringDeps {
   readonly guard?: KeyGuard | undefined;
@@ -85,15 +85,14 @@ export class LocalKeyring {
   remove(key: Uint8Array): KeyChangeResult {
     if (this.primary.equals(key)) return 'removing the primary key is not allowed';
     const rest = this.#keys.filter((other) => !other.equals(key));
-    this.checkRemaining(rest);
+    this.checkChange(rest);
     if (rest.length < this.#keys.length) this.#change(rest);
     return 'done';
   }
 
-  /** Asks the guard if an installed key is not among these. @throws KEYRING_KEY_NEEDED */
-  checkRemaining(remaining: readonly Buffer[]): void {
-    if (this.#keys.every((key) => remaining.some(same(key)))) return;
-    const reason = this.#guard?.(toBase64(remaining).map((key) => new Secret(key)));
+  /** Asks the guard whether the ring may become this one. @throws KEYRING_KEY_NEEDED */
+  checkChange(keys: readonly Buffer[]): void {
+    const reason = this.#guard?.(toSecrets(this.#keys), toSecrets(keys));
     if (reason !== undefined) throw gossipError({ code: 'KEYRING_KEY_NEEDED' }, reason);
   }
 
@@ -113,6 +112,8 @@ export class LocalKeyring {
 function toBase64(keys: readonly Buffer[]): readonly string[] {
   return keys.map((key) => key.toString('base64'));
 }
+
+const toSecrets = (keys: readonly Buffer[]): readonly Secret[] => toBase64(keys).map((key) => new Secret(key));
 
 function same(key: Uint8Array): (other: Buffer) => boolean {
   return (other) => other.equals(key);

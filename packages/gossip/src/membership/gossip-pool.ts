@@ -43,7 +43,7 @@ export interface GossipPoolOptions {
   readonly isolation?: () => string | undefined;
   /** The reason for which the member has nothing to do with others, and ignores all that it receives. */
   readonly closure?: string | undefined;
-  /** Returns a reason for which these keys must not be the only ones. It is also asked if another member removes a key. */
+  /** Can refuse a change of the keys, and the removal of one that another member asks for. */
   readonly keyGuard?: KeyGuard;
 }
 

@@ -40,9 +40,9 @@ const KeyGuard = token<NonNullable<GossipPoolOptions['keyGuard']>>('@steppe/serv
 export const membershipModule = new ContainerModule(({ bind }) => {
   // The state is resolved on use, because it depends on the pool.
   bind(KeyGuard).toDynamicValue(
-    (context) => (remaining) =>
+    (context) => (before, after) =>
       context.get(RpcCertificates).current === undefined
-        ? refuseLockout(context.get(StateStore).snapshot(), remaining)
+        ? refuseLockout(() => context.get(StateStore).snapshot(), before, after)
         : undefined,
   );
   provide(

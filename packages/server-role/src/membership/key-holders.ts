@@ -1,18 +1,24 @@
 import { clientKeyId, CLIENT_KEYS_ATTRIBUTE } from '@steppe/agent-core/internal';
 import { SERVER_CERTIFICATE } from '@steppe/region/internal';
-import { deriveClientKey } from '@steppe/rpc/internal';
+import { deriveClientKey, MAX_KEYS } from '@steppe/rpc/internal';
 import type { StateReader } from '@steppe/state';
 import { NODE_SECRETS, NODES } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
 
 const MAX_NAMED = 3;
 
-/** Says which nodes could not connect without TLS if only these cluster keys remained. A node that is down may return. */
-export function refuseLockout(state: StateReader, remaining: readonly Secret[]): string | undefined {
-  const ids = new Set(remaining.map((key) => clientKeyId(deriveClientKey(key))));
+/** Says which nodes could not connect without TLS after a change of the cluster keys. A node that is down may return. */
+export function refuseLockout(
+  readState: () => StateReader,
+  before: readonly Secret[],
+  after: readonly Secret[],
+): string | undefined {
+  const ids = acceptedIds(after);
+  if (acceptedIds(before).every((id) => ids.includes(id))) return undefined;
+  const state = readState();
   const lockedOut = state.rows(NODES).filter(({ id, attributes }) => {
     const held = attributes[CLIENT_KEYS_ATTRIBUTE]?.split(',');
-    if (held !== undefined) return !held.some((each) => ids.has(each));
+    if (held !== undefined) return !held.some((each) => ids.includes(each));
     return state.get(NODE_SECRETS, id)?.certificateKeys?.at(-1) !== SERVER_CERTIFICATE;
   });
   if (lockedOut.length === 0) return undefined;
@@ -24,3 +30,7 @@ export function refuseLockout(state: StateReader, remaining: readonly Secret[]):
     'Upgrade older nodes first, and evict those that will not return'
   );
 }
+
+/** A handshake tries only the first keys of the ring. */
+const acceptedIds = (keys: readonly Secret[]): readonly string[] =>
+  keys.slice(0, MAX_KEYS).map((key) => clientKeyId(deriveClientKey(key)));

@@ -76,7 +76,7 @@ function Encryption() {
       icon={KeyRound}
       needs="PUT /v1/agent/keyring/rotate"
       run={rotate}
-      consequence="The servers will install a new random key, switch to it, and remove the old one. A server that is down misses the change."
+      consequence="The servers will install a new random key, switch to it, and remove the old one. They refuse if that would lock out a server that is down, or nodes that use the client key."
     >
       Rotate the key
     </Action>
@@ -89,7 +89,10 @@ function Encryption() {
             <Keys />
           ) : (
             <p>
-              <Label status="off" tone="warning" /> Anyone on the network can read the gossip between the servers.
+              <Label status="off" tone="warning" />{' '}
+              {self.value?.stats.serf?.['closed'] === 'true'
+                ? 'This server has no cluster key, so it gossips with nobody.'
+                : 'Anyone on the network can read the gossip between the servers.'}
             </p>
           )
         }

@@ -17,10 +17,11 @@ const TLS_REMEDY =
 const NO_GOSSIP_KEY: Lack = {
   cause: 'Gossip is not encrypted, so anyone who reaches its port can add and remove servers',
   remedy:
-    'Set server.encrypt on all servers to one key from `steppe operator gossip keyring generate`, and restart them together.',
+    'Set server.encrypt on all servers to one key from `steppe operator gossip keyring generate`, remove insecure = true, and restart them together.',
 };
 const NO_ACL: Lack = {
-  cause: 'ACLs are disabled, so anyone who reaches its API can run jobs and read variables',
+  cause:
+    'ACLs are disabled, so every process on its machine can run jobs and read variables, and with acl { enabled = false } every host',
   remedy: 'Set acl { enabled = true } on every agent, restart the agents, and run `steppe acl bootstrap`.',
 };
 const OPEN_PROFILES: Lack = {
@@ -52,7 +53,7 @@ export const SECURITY_CHECKS: readonly Check[] = [
     id: 'security.gossip',
     judge: ({ region }) =>
       eachServer(region, settingsOf, (settings, { subject }) =>
-        settings.isGossipEncrypted ? [] : lacking(subject, settings, NO_GOSSIP_KEY),
+        settings.isGossipOpen ? lacking(subject, settings, NO_GOSSIP_KEY) : [],
       ),
   },
   {

@@ -44,7 +44,7 @@ export interface AgentSettings {
   readonly hasDebug: boolean;
   readonly hasHttpTls: boolean;
   readonly hasRpcTls: boolean;
-  readonly isGossipEncrypted: boolean;
+  readonly isGossipOpen: boolean;
   readonly hasVault: boolean;
   /** Empty if the agent does not report them. */
   readonly certificates: readonly Expiring[];
@@ -117,7 +117,7 @@ const SELF = object({
   stats: object({
     orphaned: object({ tables: text, cursors: text, rules: text }),
     client: object({ node_id: text }),
-    serf: object({ encrypted: text }),
+    serf: object({ encrypted: text, closed: text }),
     'steppe.exposure': object({ public_addresses: text, open_addresses: text }),
     tls: TLS_STATS,
     state: v.optional(STATE_STATS),
@@ -163,7 +163,7 @@ export async function readSettings(
     hasDebug: config.EnableDebug,
     hasHttpTls: config.TLSConfig.EnableHTTP,
     hasRpcTls: config.TLSConfig.EnableRPC,
-    isGossipEncrypted: stats.serf.encrypted === 'true',
+    isGossipOpen: stats.serf.encrypted !== 'true' && stats.serf.closed !== 'true',
     hasVault: config.Vaults.some((vault) => vault.Name === 'default' && vault.Enabled),
     certificates: certificatesOf(stats.tls),
     state: stats.state && stateOf(stats.state),
