@@ -45,3 +45,9 @@ test('a route cannot ask for the lenient rule', async () => {
     'reading the caller is never a check',
   );
 });
+
+test('built-in routes that need only a valid caller answer one', async () => {
+  const body = JSON.stringify({ Check: 'AgentRead' });
+  expect((await agent.request('/v1/acl/explain', { method: 'POST', body })).status).toBe(200);
+  expect((await agent.request('/v1/agent/console')).status).toBe(200);
+});

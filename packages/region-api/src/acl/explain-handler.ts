@@ -46,7 +46,8 @@ export class ExplainHandler {
   async handle(request: ApiRequest): Promise<Reply> {
     const { accessorId, token } = await request.caller();
     const fields = await EXPLAIN_BODY.read(request);
-    if (!isOwnToken(accessorId, fields)) await MANAGE.authorize(request);
+    // Any valid token may read its own permissions.
+    await (isOwnToken(accessorId, fields) ? request.permissions() : MANAGE.authorize(request));
     return this.#explain(fields, token);
   }
 
