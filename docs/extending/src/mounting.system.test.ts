@@ -6,7 +6,7 @@ import { createServerAgent } from '@steppe/server';
 import { eventually, MockServer } from '@steppe/testing';
 import express from 'express';
 import { ContainerModule } from 'inversify';
-import type { RequestListener } from 'node:http';
+import { get, type RequestListener } from 'node:http';
 import { expressApp } from './mount-in-express.js';
 import { fastifyApp } from './mount-in-fastify.js';
 
@@ -170,4 +170,32 @@ test('an agent behind body parsers gets JSON, and names the problem with other b
     500,
     'the application has already read the request body: its body parsers must come after the agent',
   ]);
+});
+
+test("a WebSocket passes Fastify's hooks", async () => {
+  const agent = agentWith();
+  const app = fastifyApp(agent).addHook('onRequest', async ({ headers }, reply) => {
+    if (headers['x-staff'] !== 'yes') await reply.code(401).send();
+  });
+  app.server.on('upgrade', agent.upgradeHandlerAt('/cluster'));
+  cleanUp.push(() => app.close());
+  const url = `${await app.listen({ host: '127.0.0.1', port: 0 })}/cluster/v1/client/allocation/${crypto.randomUUID()}/exec?task=a&command=["true"]`;
+  await agent.start();
+  const handshake = {
+    Connection: 'Upgrade',
+    Upgrade: 'websocket',
+    'Sec-WebSocket-Version': '13',
+    'Sec-WebSocket-Key': btoa('sixteen bytes ..'),
+  };
+  const statusFor = (staff: string): Promise<unknown> =>
+    new Promise((resolve) => {
+      get(url, { headers: { ...handshake, 'x-staff': staff } }, ({ statusCode }) => resolve(statusCode)).on(
+        'upgrade',
+        ({ statusCode }, socket) => {
+          socket.destroy();
+          resolve(statusCode);
+        },
+      );
+    });
+  expect([await statusFor('no'), await statusFor('yes')]).toEqual([401, 101]);
 });

@@ -101,6 +101,20 @@ skipUnless(
     expect(await Promise.all(['default', 'default/web', 'other', ''].map(list))).toEqual([200, 200, 403, 403]);
   });
 
+  test('templates read the secrets of their job, and list those of their namespace', async () => {
+    const file = join(cluster.directory, 'rendered');
+    const EmbeddedTmpl = '{{ (secret "secret/default/web").Data.data.key }} {{ secrets "secret/default" }}';
+    const task = {
+      Name: 't',
+      Driver: 'raw_exec',
+      Config: { command: '/bin/cp', args: ['local/out', file] },
+      Vault: {},
+    };
+    const Tasks = [{ ...task, Templates: [{ EmbeddedTmpl, DestPath: 'local/out' }] }];
+    await agent.json('/v1/jobs', { Job: { ID: 'web', Type: 'batch', TaskGroups: [{ Name: 'g', Tasks }] } });
+    await eventually(() => expect(readFileSync(file, 'utf8')).toBe('value [api web web/]'));
+  });
+
   test('the identity has the role and the extra claims, and a child has the ID of its parent', async () => {
     const wait = await register(
       'parent',
