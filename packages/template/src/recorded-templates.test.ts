@@ -245,3 +245,14 @@ describe('files with environment variables', () => {
     },
   );
 });
+
+test.each([
+  ['A=abc#def', 'abc#def'],
+  ['A=#abc', '#abc'],
+  ['A="a"#b', 'a#b'],
+  ['A=a#b #c', 'a#b'],
+  ['A="a #b" #c', 'a #b'],
+  ['A= #c', ''],
+])('a comment begins only after white space: %s', (text, A) => {
+  expect(parseEnvFile(text, () => expect(text).toBe('without a loss'))).toEqual({ A });
+});

@@ -73,7 +73,7 @@ export function taskFields(
   return { Volumes: Object.fromEntries(requests), Tasks: [task] };
 }
 
-/** How a task gets its environment. @param keys - for each stored value, the key of its item */
+/** How a task gets its environment. Only nodes of 0.6.0 need `error_on_missing_key`. @param keys - for each stored value, the key of its item */
 export const valueFields = (defaults: Strings, keys: Strings, Path: string): Pick<TaskInput, 'Env' | 'Secrets'> => ({
   Secrets:
     Object.keys(keys).length === 0

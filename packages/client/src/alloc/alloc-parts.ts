@@ -145,7 +145,7 @@ export class AllocParts {
         definition: () => this.#definitions.get(name) ?? first,
         redaction: this.redaction,
         hooks: () => this.hooks.forTask(name),
-        build: (added, references) => this.starts.build(name, added, references),
+        build: (...parts) => this.starts.build(name, ...parts),
       },
     );
   }

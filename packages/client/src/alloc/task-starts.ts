@@ -40,6 +40,7 @@ export interface TaskStartsDeps {
 interface HookVariables {
   readonly added: Variables;
   readonly references: Variables;
+  readonly isFinal?: boolean;
 }
 
 const DIRECTORIES_IN_CONTAINER = { shared: '/alloc', local: '/local', secrets: '/secrets' } as const;
@@ -90,14 +91,14 @@ export class TaskStarts {
     return taskAbilities(this.#deps.drivers.get(task.driver), task);
   }
 
-  /** @param added - variables that replace those of the job */
-  async build(name: string, added: Variables = {}, references: Variables = {}): Promise<TaskStart> {
+  /** @param added - variables that replace those of the job @param isFinal - whether the task will start with the result */
+  async build(name: string, added: Variables = {}, references: Variables = {}, isFinal = false): Promise<TaskStart> {
     const { assigned, directories: disk, network, node } = this.#deps;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
     const directories = disk.task(allocation.id, name);
     const abilities = this.abilities(task);
-    const { env, config } = await this.#buildEnvironment(name, { added, references });
+    const { env, config } = await this.#buildEnvironment(name, { added, references, isFinal });
     const lacksTokens = identitiesOf(task).some((each) => each.env && !Object.hasOwn(env, tokenVariable(each)));
     if (lacksTokens) this.#withoutTokens.set(name, { added, references });
     else this.#withoutTokens.delete(name);

@@ -1,6 +1,7 @@
 const REFERENCE = /\$\{([A-Za-z0-9_.-]+)\}/g;
 /** Driver settings are HCL templates: they also have escapes, spaces around a name, and indexes as in `meta["a-b"]`. */
 const TEMPLATE_PART = /\$\$\{|%%\{|\$\{ *([A-Za-z0-9_.-]+(?:\["[^"\\$]*"\][A-Za-z0-9_.-]*){0,16}) *\}/g;
+const SECRET = /\$\{ *secret[.[][^${}]*\}/;
 const INDEX = /\["([^"]*)"\]/g;
 
 /** Maximum number of characters that references may insert, which is more than the environment of a process can hold. */
@@ -58,3 +59,33 @@ const interpolateTemplate = (text: string, resolve: Resolve, budget: Interpolati
     budget.spend(path, value?.length ?? 0);
     return value ?? part;
   });
+
+/** The first reference in a value of `env` that names a secret, and has no value. Other names may be for the program to resolve. */
+export const unresolvedInText = (text: string, resolve: Resolve): string | undefined =>
+  SECRET.exec(interpolateText(text, blanking(resolve)))?.[0];
+
+/** The first reference in driver settings that has no value. In a script, only one to a secret counts, because a shell resolves others. */
+export function unresolvedInConfig(config: unknown, resolve: Resolve): string | undefined {
+  const texts = textsIn(config);
+  for (const [at, text] of texts.entries()) {
+    const rest = interpolateTemplate(text.replaceAll('$${', ''), blanking(resolve), new InterpolationBudget());
+    const isScript = /^-[a-z]*c$/.test(texts[at - 1] ?? '') || /\s/.test(rest.replace(TEMPLATE_PART, ''));
+    const found = SECRET.exec(rest)?.[0] ?? (isScript ? undefined : rest.match(TEMPLATE_PART)?.find(isNamed));
+    if (found !== undefined) return found;
+  }
+  return undefined;
+}
+
+/** A number, as in `${1}`, is the group of a regular expression. */
+const isNamed = (part: string): boolean => /^\$\{ *[A-Za-z_]/.test(part);
+
+/** Leaves the values out, because they may look like references. */
+const blanking =
+  (resolve: Resolve): Resolve =>
+  (name) =>
+    resolve(name)?.slice(0, 0);
+
+function textsIn(value: unknown): readonly string[] {
+  if (typeof value === 'string') return [value];
+  return typeof value === 'object' && value !== null ? Object.values(value).flatMap(textsIn) : [];
+}

@@ -23,6 +23,7 @@ const environment = (
     node: EXAMPLE_NODE,
     directories: new DiskAllocDirs('/allocs').task(allocation.id, 'main'),
     groupAddress,
+    isFinal: true,
     tokens: token === undefined ? {} : { NOMAD_TOKEN: token },
     host: { PATH: '/bin', HOME: '/root' },
   });
@@ -121,6 +122,25 @@ test('merges meta of job, group and task, most specific first, under both spelli
     'NOMAD_META_a.b': '2',
     'NOMAD_META_A.B': '2',
     NOMAD_META_own: 'n1 of amd64',
+  });
+});
+
+test.each<[Partial<Task>, string]>([
+  [{ env: { A: 'x:${secret.db.password}' } }, '${secret.db.password} in env A'],
+  [{ env: { A: '${secret.db["a b"]}' } }, '${secret.db["a b"]} in env A'],
+  [{ config: { args: ['-c', 'login ${secret.db.password}'] } }, '${secret.db.password} in config'],
+  [{ config: { args: ['--requirepass', '${PASSWORD}'] } }, '${PASSWORD} in config'],
+  [{ config: { auth: [{ password: '${ meta.password }' }] } }, '${ meta.password } in config'],
+])('a task does not start with a reference in place of a value: %j', (task, text) => {
+  expect(() => environment(task)).toThrow(`${text} has no value`);
+});
+
+test('a task starts with references that are escaped, or meant for its program', () => {
+  const env = { A: '${meta.unknown} ${OTHER}' };
+  const args = ['$${secret.db.password}', '$${B}', '${A}', '/${1}', '-ec', '${B}'];
+  expect(environment({ env, config: { args } })).toMatchObject({
+    env,
+    config: { args: ['${secret.db.password}', '${B}', env.A, '/${1}', '-ec', '${B}'] },
   });
 });
 

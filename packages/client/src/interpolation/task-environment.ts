@@ -3,7 +3,7 @@ import { coresText } from '@steppe/domain/internal';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';
-import { interpolateConfig, InterpolationBudget, interpolateText } from './references.js';
+import { interpolateConfig, InterpolationBudget, interpolateText, unresolvedInConfig, unresolvedInText } from './references.js';
 import { scopeOf } from './scope.js';
 import { processVariables } from './variable-names.js';
 
@@ -19,6 +19,8 @@ export interface TaskEnvironmentInput extends GroupInput {
   readonly added?: Readonly<Record<string, string>>;
   /** Values that only `env` and the driver settings can refer to, such as secrets; default: none. */
   readonly references?: Variables;
+  /** Whether the task will start with this environment, so that it must not take a reference for a value; default false. */
+  readonly isFinal?: boolean;
 }
 
 export interface TaskEnvironment {
@@ -34,6 +36,7 @@ export const TOKEN_VARIABLE = 'NOMAD_TOKEN';
  * Builds a task's environment in stages, each of which can refer to the node and to the stages before it: Nomad's
  * variables and the tokens, `meta`, the task's `env` (which also sees the agent's variables), and the driver settings
  * (which also see the variables of templates).
+ * @throws an `Error` that names a reference without a value, if the environment is final
  */
 export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const { job, group, task, directories, tokens, host, added = {}, references } = input;
@@ -53,8 +56,20 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const env = { ...known, ...Object.fromEntries(own), ...added, ...tokens, ...directoryVariables(directories) };
   // A token in driver settings would show up in logs and process lists.
   const open = Object.entries(env).filter(([name]) => name !== TOKEN_VARIABLE && !Object.hasOwn(tokens, name));
-  const config = interpolateConfig(task.config, scopeOf(input, { ...Object.fromEntries(open), ...references }), budget);
+  const configScope = scopeOf(input, { ...Object.fromEntries(open), ...references });
+  const config = interpolateConfig(task.config, configScope, budget);
+  if (input.isFinal === true) {
+    for (const [name, text] of Object.entries(task.env))
+      if (!Object.hasOwn(added, name)) refuseReference(unresolvedInText(text, scope), `env ${name}`);
+    refuseReference(unresolvedInConfig(task.config, configScope), 'config');
+  }
   return { env, config: config as TaskEnvironment['config'] };
+}
+
+function refuseReference(reference: string | undefined, place: string): void {
+  if (reference === undefined) return;
+  const literal = place === 'config' ? `write $$${reference} in the job file` : 'set it in a template with env = true';
+  throw new Error(`${reference} in ${place} has no value. Define it; or, if that text itself is meant, ${literal}`);
 }
 
 function taskVariables({ allocation, task, directories, tokens }: TaskEnvironmentInput): Variables {

@@ -16,7 +16,7 @@ export interface TaskLauncherDeps {
     start(task: TaskStart, start: (task: TaskStart) => Promise<RunningTask>): Promise<RunningTask>;
   };
   /** Builds the start parameters from the current allocation. @param added - variables of the hooks */
-  readonly build: (added?: Variables, references?: Variables) => Promise<TaskStart>;
+  readonly build: (added?: Variables, references?: Variables, isFinal?: boolean) => Promise<TaskStart>;
 }
 
 /** Driver errors that a retry cannot fix. */
@@ -38,9 +38,9 @@ export class TaskLauncher {
     const hooks = this.#deps.hooks();
     await hooks.setUp({ signal });
     const references = hooks.references();
-    const start = await build({}, references);
+    const start = await build({}, references, !hooks.prepares);
     // Built again, also because downloads may have taken long enough for the tokens to be renewed.
-    return hooks.prepares ? build(await hooks.prepare({ env: start.env, signal }), references) : start;
+    return hooks.prepares ? build(await hooks.prepare({ env: start.env, signal }), references, true) : start;
   }
 
   /** Rejects with CLIENT_HOOK_FAILED, or with the reason of `start.signal`. */

@@ -50,15 +50,15 @@ function hookWith(read: SecretProvider['read'], name = 'safe', jobId = job.id): 
 
 describe('the secret blocks of a task', () => {
   test('are read again only at a start after their TTL', async () => {
-    const read = jest.fn<SecretProvider['read']>(() => ({ values: { password: 'second' } }));
-    const hook = hookWith(read.mockReturnValueOnce({ values: { password: 'first' }, ttlMs: 5_000 }));
+    const read = jest.fn<SecretProvider['read']>(() => ({ values: { password: 'second', directory: '/' } }));
+    const hook = hookWith(read.mockReturnValueOnce({ values: { password: 'first', directory: '/' }, ttlMs: 5_000 }));
     await hook.setUp(end);
     await hook.setUp(end);
     expect(read.mock.calls.map(([request]) => request)).toEqual([{ path: 'shop/db', parameters: { role: 'reader' } }]);
-    expect(hook.references()).toEqual({ 'secret.db.password': 'first' });
+    expect(hook.references()).toMatchObject({ 'secret.db.password': 'first' });
     await clock.advance(5_000);
     await hook.setUp(end);
-    expect(hook.references()).toEqual({ 'secret.db.password': 'second' });
+    expect(hook.references()).toMatchObject({ 'secret.db.password': 'second' });
   });
 
   test('block the start with one event, until the task is killed', async () => {
@@ -69,6 +69,16 @@ describe('the secret blocks of a task', () => {
     expect(events).toEqual(['Waiting for secret "db": provider "safe", path "shop/db": timed out after 10000 ms']);
     end.abort(new Error('killed'));
     expect(await failure).toBe(end.signal.reason);
+  });
+
+  test('block the start until they have each key that the task refers to', async () => {
+    const values: Record<string, string> = { directory: '/' };
+    const done = hookWith(() => ({ values })).setUp(end);
+    await clock.advance(1_000);
+    expect(events).toEqual(['Waiting for secret "db": it has no key "password" for ${secret.db.password}']);
+    values['password'] = 'late';
+    await clock.advance(20_000);
+    await done;
   });
 
   test('fail on a node that no longer has the provider', async () => {

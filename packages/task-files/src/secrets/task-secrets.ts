@@ -33,7 +33,7 @@ const MAX_TOTAL_LENGTH = 4 * 1_024 * 1_024;
 const MAX_REQUEST_LENGTH = 4_096;
 
 const referencesIn = (settings: unknown): readonly string[] =>
-  JSON.stringify(settings).match(/(?<=\$\{)secret\.[^${}]*(?=\})/g) ?? [];
+  JSON.stringify(settings).match(/(?<=(?<!\$)\$\{)secret\.[^${}]*(?=\})/g) ?? [];
 
 /** Supplies the values of `${secret.NAME.KEY}` for one task. A secret is read once, or again at a start after its TTL. */
 export class TaskSecrets implements TaskHook {
@@ -129,16 +129,14 @@ export class TaskSecrets implements TaskHook {
     );
   }
 
-  /** Without `error_on_missing_key`, the task gets the reference itself in place of a value, as in Nomad. */
-  #requireKeys({ name, config }: SecretBlock, values: Variables): void {
-    if (config['error_on_missing_key'] !== true && config['error_on_missing_key'] !== 'true') return;
+  #requireKeys({ name }: SecretBlock, values: Variables): void {
     const task = this.#deps.task.task();
     const prefix = `secret.${name}.`;
     const keys = referencesIn([task.env, task.config]).flatMap((each) =>
       each.startsWith(prefix) ? each.slice(prefix.length) : [],
     );
     const missing = keys.find((key) => !Object.hasOwn(values, key));
-    if (missing !== undefined) throw new Error(`it has no key "${missing}"`);
+    if (missing !== undefined) throw new Error(`it has no key "${missing}" for \${${prefix}${missing}}`);
   }
 
   /** @throws InvalidCall if the request is too large */

@@ -20,8 +20,10 @@ export function envVariables(files: readonly TemplateFile[], starting?: Pick<Tas
       variables = { ...variables, ...parseEnvFile(text, (line) => lines.push(line)) };
       if (lines.length === 0) continue;
       const place = `Line ${lines[0]} of env template "${block.destination}"`;
-      starting?.note(TASK_EVENTS.template(`${place} loses quotes or the text after a #; quote the value with toJSON`));
+      starting?.note(TASK_EVENTS.template(`${place} loses quotes; quote the value with toJSON`));
     } catch (error) {
+      // A running task has its variables, even if an earlier release has read the file by other rules.
+      if (starting === undefined) continue;
       const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
       const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);
       throw hookFailure(event, 'fail', error);

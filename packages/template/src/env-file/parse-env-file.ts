@@ -4,7 +4,7 @@ import { hasRawBytes } from '../values/bytes.js';
 
 /**
  * Parses the environment variables that a template has rendered, one `KEY=value` per line.
- * @param onLoss - called for each line with a quote or `#` inside an unquoted word, where it is rarely meant as syntax
+ * @param onLoss - called for each line with a quote inside an unquoted word, where it is rarely meant as syntax
  * @throws TEMPLATE_ENV_INVALID with the line
  */
 export function parseEnvFile(text: string, onLoss?: (line: number) => void): Readonly<Record<string, string>> {
@@ -26,7 +26,7 @@ export function parseEnvFile(text: string, onLoss?: (line: number) => void): Rea
   return Object.fromEntries(variables);
 }
 
-const LOSSY = /^[^=]*=(?:#|[^"'#]*[^\s"'#]["'#])/;
+const LOSSY = /^[^=]*=(?:(?!\s#)[^"'])*[^\s"']["']/;
 
 class Problem extends Error {}
 
@@ -39,16 +39,16 @@ function parseLine(line: string): readonly [string, string] {
   if (!/[A-Za-z_]/.test(first)) throw new Problem(`key must start with [A-Za-z_] but found '${first}'`);
   const other = /[^\w./]/u.exec(key)?.[0];
   if (other !== undefined) throw new Problem(`key characters must be [A-Za-z0-9/_.] but found '${other}'`);
-  return [key, parseValue(trimSpace(line.slice(sign + 1)))];
+  return [key, /^\s+#/.test(line.slice(sign + 1)) ? '' : parseValue(trimSpace(line.slice(sign + 1)))];
 }
 
-/** An unquoted, double-quoted or single-quoted segment. */
-const PART = /([^"'#]+)|"((?:[^"\\]|\\.)*)"|'([^']*)'/suy;
+/** An unquoted, double-quoted or single-quoted segment. As in a shell, a comment begins only after white space. */
+const PART = /((?:[^"'#]|(?<![ \t])#)+)|"((?:[^"\\]|\\.)*)"|'([^']*)'/suy;
 
 function parseValue(source: string): string {
   const parts: string[] = [];
   let at = 0;
-  while (at < source.length && source[at] !== '#') {
+  while (at < source.length && !/^[ \t]#/.test(source.slice(at - 1, at + 1))) {
     PART.lastIndex = at;
     const match = PART.exec(source);
     if (match === null) throw unmatched(source.slice(at));

@@ -50,6 +50,8 @@ function problemsOfIdentity(identity: TaskIdentity): readonly string[] {
   // Tokens contain times in whole seconds.
   else if (ttlMs > 0 && ttlMs < MIN_TTL_MS) problems.push(`ttl must be at least 1s, got ${formatDurationMs(ttlMs)}`);
   if (filepath !== '' && !file) problems.push('file parameter must be true in order to specify filepath');
+  if ([false, 'false'].some((value) => value === config['error_on_missing_key']))
+    problems.push('remove error_on_missing_key, because a task never gets a reference in place of a missing key');
   return problems;
 }
 
