@@ -2,11 +2,11 @@
 import type { Job } from '@steppe/api';
 import { APP_META, restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';
+import { PRIVATE_PORTS_META } from '@steppe/domain/internal';
 import * as v from 'valibot';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Strings } from '../record/app-spec.js';
 import { CHECK_TIMEOUT_MS } from '../record/settings.js';
-import { hasPrivatePort } from '../status/private-port.js';
 
 type Cron = AppSpec['cron'];
 
@@ -37,11 +37,12 @@ export function withLaterSettings(spec: AppSpec, job: Job): AppSpec {
   const web = TaskGroups?.find(({ Name }) => Name === 'web');
   const checkTimeoutMs = (web?.Services?.[0]?.Checks?.[0]?.Timeout ?? 0) / 1e6 || CHECK_TIMEOUT_MS;
   const timeouts = tryDecodeJson(v.record(v.string(), v.string()), Meta?.[APP_META.cronTimeouts] ?? '{}');
+  const labels = web?.Meta?.[PRIVATE_PORTS_META];
   const settings = {
     ...spec.settings,
     ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
     ...(restartsUnhealthy({ meta: web?.Meta ?? {} }) && { restartUnhealthy: true }),
-    ...(hasPrivatePort(job) && { privatePort: true }),
+    ...(labels !== undefined && { privatePort: labels !== '' }),
   };
   const backup = tryDecodeJson(v.string(), Meta?.[APP_META.backupCommand] ?? '');
   return { ...spec, settings, cron: withTimeouts(spec.cron, timeouts), ...(backup !== undefined && { backup }) };

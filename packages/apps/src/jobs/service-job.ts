@@ -101,7 +101,7 @@ function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): Ta
   const meta = {
     ...(hasCanary && checkPath !== '' && { [APP_META.check]: `${domain ?? ''}${checkPath}${limit}` }),
     ...(restartUnhealthy === true && { [APP_META.restartUnhealthy]: 'true' }),
-    ...(privatePort === true && { [PRIVATE_PORTS_META]: 'http' }),
+    ...(privatePort !== undefined && { [PRIVATE_PORTS_META]: privatePort ? 'http' : '' }),
   };
   return {
     Meta: Object.keys(meta).length === 0 ? null : meta,

@@ -71,7 +71,7 @@ function settingTexts(spec: AppSpec): ReadonlyMap<string, string> {
     run = '',
     sticky = false,
     restartUnhealthy = false,
-    privatePort = false,
+    privatePort = 'default',
     checkTimeoutMs = CHECK_TIMEOUT_MS,
     ...others
   } = spec.settings;

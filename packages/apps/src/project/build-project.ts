@@ -9,7 +9,6 @@ import type { Report, Session } from '../events.js';
 import { fitRelease } from '../native/fit-release.js';
 import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
-import { processNamed } from '../record/app-spec.js';
 import { changedError, type AppState } from '../record/app-state.js';
 import { settingsOf } from '../record/settings.js';
 import { changedValues, checkValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
@@ -214,20 +213,17 @@ async function runScripts(
   return passed;
 }
 
-/** The setting `privatePort` of a new app. The ingress also serves apps without a domain, at their private addresses. */
-async function choosePrivatePort(context: Context, domains: readonly string[]): Promise<boolean | undefined> {
-  const { client, app, request, terms, warn } = context;
-  const { privatePort, port = 0 } = request.settings;
-  if (privatePort !== undefined || request.isStaged === true) return privatePort;
-  if (app.spec !== undefined && processNamed(app.spec, 'web') !== undefined) {
-    if (domains.length > 0 && app.spec.domains.length === 0 && app.spec.settings.privatePort !== true)
-      warn(`the instances can still be reached past the ingress; ${terms.setting('privatePort', true)} changes that`);
-    return undefined;
-  }
-  // A static port without a domain is there to be called directly.
-  if (domains.length > 0 || port !== 0) return domains.length > 0;
-  const ingress = await client.get('/v1/steppe/ingress', { stale: true });
-  return ingress.HasController && ingress.Namespaces.includes(app.namespace);
+/** Writes out what nodes would decide, because those of 0.6.0 do not. The ingress also serves apps without a domain. */
+async function choosePrivatePort(
+  { client, app, request }: Context,
+  domains: readonly string[],
+): Promise<boolean | undefined> {
+  if (request.isStaged === true) return undefined;
+  const { privatePort, port } = settingsOf(request.settings, app.spec);
+  if (privatePort !== undefined || domains.length > 0) return privatePort ?? true;
+  const isServed =
+    port === 0 && (await client.get('/v1/steppe/ingress', { stale: true })).Namespaces.includes(app.namespace);
+  return isServed || undefined;
 }
 
 /** A module that no command starts may be written for the node driver, and rely on the call of its default export. */

@@ -56,6 +56,7 @@ const SETTINGS = v.object({
   /** Missing for the default. */
   checkTimeoutMs: v.optional(v.number()),
   restartUnhealthy: v.optional(v.boolean()),
+  /** Missing while nobody has chosen. */
   privatePort: v.optional(v.boolean()),
   /** Without it, the node decides. */
   run: v.optional(v.string()),

@@ -52,7 +52,7 @@ export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting'])
 export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined): Settings {
   const { settings: old, runtime } = current ?? {};
   const web = processNamed(current, 'web');
-  const { port = old?.port ?? 0 } = chosen;
+  const { port = old?.port ?? 0, privatePort = old?.privatePort } = chosen;
   const checkTimeoutMs = durationMs(chosen.checkTimeout) ?? old?.checkTimeoutMs ?? CHECK_TIMEOUT_MS;
   return {
     count: chosen.count ?? web?.count ?? 1,
@@ -68,7 +68,7 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
     hasCanary: chosen.canary ?? (web === undefined || port !== old?.port ? port === 0 : old.hasCanary),
     workersWait: chosen.workersWait ?? old?.workersWait ?? true,
     ...((chosen.sticky ?? old?.sticky) === true && { sticky: true }),
-    ...((chosen.privatePort ?? old?.privatePort) === true && { privatePort: true }),
+    ...(privatePort !== undefined && { privatePort }),
     ...(checkTimeoutMs !== CHECK_TIMEOUT_MS && { checkTimeoutMs }),
     ...((chosen.restartUnhealthy ?? (old === undefined || old.restartUnhealthy)) === true && {
       restartUnhealthy: true,

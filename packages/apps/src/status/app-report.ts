@@ -31,14 +31,14 @@ export async function readAppReport(client: ApiClient, app: AppState): Promise<A
   const { name, namespace, job } = app;
   const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client, { namespace })]);
   const findings = await judgeDomains(ingress, { name, namespace, domains: own.Domains });
-  const exposures = await judgePrivatePort(client, job);
   const isServed = ingress.Namespaces.includes(namespace);
+  const exposures = await judgePrivatePort(client, job, isServed);
   const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
   return {
     status: {
       ...withDomains(own, findings),
       NodeVersion: app.spec?.runtime.node ?? '',
-      HasPrivatePort: hasPrivatePort(job) && exposures.length === 0,
+      HasPrivatePort: hasPrivatePort(job, isServed) && exposures.length === 0,
       PrivateAddress: isReachable ? `http://${privateHost(namespace, name)}:${PRIVATE_PORT}` : '',
       ...(await readTraffic(client, ingress, app)),
     },

@@ -1,17 +1,25 @@
 import { UnexpectedResponse, type AllocationListStub, type ApiClient, type Job } from '@steppe/api';
+import { JOB_WIRE } from '@steppe/domain';
 import { PRIVATE_PORTS_EVENT, privateLabels, privatePortsProblem } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 
 const MAX_NAMED = 3;
 const PARALLEL_READS = 8;
 
-/** Whether the instances of an app's web process admit only the region's machines. */
-export const hasPrivatePort = (job: Job | undefined): boolean =>
-  privateLabels(job?.Meta, job?.TaskGroups?.find(({ Name }) => Name === 'web')?.Meta).includes('http');
+/** Whether the instances of an app's web process admit only the region's machines. @param isServed - whether the ingress serves its namespace */
+export function hasPrivatePort(job: Job | undefined, isServed = false): boolean {
+  const decoded = job && JOB_WIRE.decode(job, 'Job');
+  const web = decoded?.taskGroups.find(({ name }) => name === 'web');
+  return decoded !== undefined && web !== undefined && privateLabels(decoded, web, isServed).includes('http');
+}
 
 /** Warnings about the instances whose nodes do not enforce that. */
-export async function judgePrivatePort(client: ApiClient, job: Job | undefined): Promise<readonly string[]> {
-  if (job === undefined || !hasPrivatePort(job)) return [];
+export async function judgePrivatePort(
+  client: ApiClient,
+  job: Job | undefined,
+  isServed = false,
+): Promise<readonly string[]> {
+  if (job === undefined || !hasPrivatePort(job, isServed)) return [];
   const all = await client.get('/v1/job/{id}/allocations', { id: job.ID });
   const running = all.filter(
     (each) => each.TaskGroup === 'web' && each.DesiredStatus === 'run' && each.ClientStatus === 'running',

@@ -18,11 +18,9 @@ test.each([
   expect([isPrivate(shop), out.includes("(only from the region's machines)")]).toEqual([expected, expected]);
 });
 
-test('an existing app keeps its open port until it is told otherwise', async () => {
+test('a domain that is added later closes the port, unless the app has opened it', async () => {
   const shop = await Shop.deployed();
-  expect((await shop.configure(DOMAIN).succeed('deploy')).error).toContain('past the ingress; -private-port changes');
-  expect([isPrivate(shop), (await shop.succeed('deploy')).changes]).toEqual([false, []]);
-  expect((await shop.succeed('deploy -private-port')).out).toContain('privatePort changes from false to true');
+  expect((await shop.configure(DOMAIN).succeed('deploy')).out).toContain('privatePort changes from "default" to true');
   // Command lines of 0.5.0 drop the setting from the specification, and copy the job.
   const { settings, ...spec } = (await shop.record()).Releases[0]!.Spec!;
   await shop.forge({ ...spec, settings: { ...(settings as object), privatePort: undefined } });
@@ -30,18 +28,19 @@ test('an existing app keeps its open port until it is told otherwise', async () 
   expect(isPrivate(shop)).toBe(true);
   expect((await shop.succeed('app status')).out).toMatch(/Addresses += https:\S+\nInstances += http:\S+ \(only from/);
   await shop.succeed('deploy -private-port=false');
-  expect(isPrivate(shop)).toBe(false);
+  await shop.write({ 'server.js': '// 3' }).succeed('deploy');
+  expect(shop.group().Meta?.['steppe_private_ports']).toBe('');
 });
 
 test.each([
   ['its agent does not run as root', 'its agent does not run as root'],
   [undefined, 'its agent lacks the fingerprinter'],
-])('a node with the attribute %j gets a warning, and no promise', async (attribute, text) => {
+])('a node that changes to the attribute %j keeps its instances with a warning, and gets no others', async (attribute, text) => {
   const shop = await Shop.create(DOMAIN);
+  await shop.succeed('deploy');
   await shop.node.register({ 'nomad.private_ports': attribute });
-  for (const line of ['deploy', 'app status']) {
-    const { out, error } = await shop.succeed(line);
-    expect(error).toMatch(new RegExp(`open to everybody who reaches the node \\S+: ${text}`));
-    expect(out).not.toContain('only from');
-  }
+  const { out, error } = await shop.succeed('app status');
+  expect(error).toMatch(new RegExp(`open to everybody who reaches the node \\S+: ${text}`));
+  expect(out).not.toContain('only from');
+  expect((await shop.write({ 'server.js': '// 2' }).run('deploy')).error).toContain('or -private-port=false for an app');
 });

@@ -3,7 +3,13 @@ import { coresText } from '@steppe/domain/internal';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';
-import { interpolateConfig, InterpolationBudget, interpolateText, unresolvedInConfig, unresolvedInText } from './references.js';
+import {
+  interpolateConfig,
+  InterpolationBudget,
+  interpolateText,
+  unresolvedInConfig,
+  unresolvedInText,
+} from './references.js';
 import { scopeOf } from './scope.js';
 import { processVariables } from './variable-names.js';
 

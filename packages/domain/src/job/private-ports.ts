@@ -1,3 +1,9 @@
+import { isAppService } from '../apps/app-marks.js';
+import { enablesTraefik } from '../ingress-tags/confine-tags.js';
+import { isRouteTag, servicesOfGroup } from './ingress.js';
+import type { Job } from './job.js';
+import type { TaskGroup } from './task-group.js';
+
 /** The meta key of a group or a job with the labels of the ports that admit only the region's machines. */
 export const PRIVATE_PORTS_META = 'steppe_private_ports';
 /** `true` on a node that enforces private ports. Otherwise the reason. */
@@ -7,10 +13,28 @@ export const PRIVATE_PORTS_EVENT = 'Private Ports';
 
 type Strings = Readonly<Record<string, string>>;
 
-/** The labels of a group's private ports. The key of the group replaces that of the job. */
-export function privateLabels(jobMeta: Strings | null | undefined, groupMeta?: Strings | null): readonly string[] {
-  const text = groupMeta?.[PRIVATE_PORTS_META] ?? jobMeta?.[PRIVATE_PORTS_META] ?? '';
-  return text.split(',').flatMap((label) => label.trim() || []);
+const keyOf = (job: Job, group: TaskGroup): string | undefined =>
+  group.meta[PRIVATE_PORTS_META] ?? job.meta[PRIVATE_PORTS_META];
+
+/** The labels that the meta key lists. The key of the group replaces that of the job. */
+export const listedLabels = (job: Job, group: TaskGroup): readonly string[] =>
+  (keyOf(job, group) ?? '').split(',').flatMap((label) => label.trim() || []);
+
+/**
+ * The labels of a group's private ports. Without the meta key, they are those behind the ingress: that of an app with a domain,
+ * and the dynamic ones that the ingress routes to. Any other static port is there to be called directly.
+ * @param isServed - whether the ingress serves the namespace of the job
+ */
+export function privateLabels(job: Job, group: TaskGroup, isServed: boolean): readonly string[] {
+  if (keyOf(job, group) !== undefined) return listedLabels(job, group);
+  const isDynamic = (label: string): boolean =>
+    [group, ...group.tasks.map(({ resources }) => resources)].some((owner) =>
+      owner?.networks.some(({ dynamicPorts }) => dynamicPorts.some((port) => port.label === label)),
+    );
+  return servicesOfGroup(group).flatMap(({ provider, portLabel, tags, canaryTags }) => {
+    const isRouted = provider === 'nomad' && (isAppService(job) || enablesTraefik([...tags, ...canaryTags]));
+    return tags.some(isRouteTag) || (isServed && isRouted && isDynamic(portLabel)) ? portLabel : [];
+  });
 }
 
 /** Why the private ports on a node with these attributes are open to everybody; `undefined` if they are not. */

@@ -13,4 +13,6 @@ export interface AddressChanges {
   readonly isWhole: boolean;
   readonly added: readonly string[];
   readonly removed: readonly string[];
+  /** All namespaces that the ingress serves. Servers of 0.6.0 leave them out. */
+  readonly served?: readonly string[];
 }

@@ -46,6 +46,11 @@ export function readIngressPolicy(reader: StateReader): IngressPolicy {
   return job === undefined ? NO_POLICY : policyOf(job);
 }
 
+export function readServedNamespaces(reader: StateReader): readonly string[] {
+  const job = findJob(reader, INGRESS_JOB);
+  return job?.stop === false ? policyOf(job).namespaces : NO_POLICY.namespaces;
+}
+
 export const domainsOf = (job: Job | undefined): readonly string[] => (job === undefined ? [] : domainsOfJob(job));
 
 /** The version of an app whose release serves. */

@@ -91,7 +91,14 @@ export { Apps, requireApp } from '../apps/apps.js';
 export { CronFollower } from '../apps/cron-follower.js';
 export { readContent } from '../apps/read-app.js';
 export { servingRelease } from '../apps/releases.js';
-export { DomainOwners, domainsOf, findJob, readClaims, readIngressPolicy } from '../domains/domain-owners.js';
+export {
+  DomainOwners,
+  domainsOf,
+  findJob,
+  readClaims,
+  readIngressPolicy,
+  readServedNamespaces,
+} from '../domains/domain-owners.js';
 export { keepWithinShare, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';
 export type { RoutedInstance } from '../domains/route-demands.js';

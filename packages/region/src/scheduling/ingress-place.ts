@@ -2,11 +2,14 @@ import type { TaskGroup } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
 import { HOST_VOLUMES, jobKey, jobVersionKey } from '@steppe/state/internal';
+import { readServedNamespaces } from '../domains/domain-owners.js';
 
 /** Where the ingress belongs. It is derived from its job and its volume, which outlast its allocations. */
 export interface IngressPlace {
   readonly group: TaskGroup;
   readonly nodeIds: readonly string[];
+  /** Those that it serves. */
+  readonly namespaces: readonly string[];
 }
 
 /** `undefined` unless the ingress is meant to run */
@@ -19,7 +22,7 @@ export function readIngressPlace(reader: StateReader): IngressPlace | undefined 
   const volumes = Object.values(group.volumes)
     .flatMap(({ source }) => [...reader.find(HOST_VOLUMES, 'name', source)])
     .filter(({ namespace }) => namespace === job.namespace);
-  return { group, nodeIds: volumes.map(({ nodeId }) => nodeId) };
+  return { group, nodeIds: volumes.map(({ nodeId }) => nodeId), namespaces: readServedNamespaces(reader) };
 }
 
 export const groupOn = (place: IngressPlace | undefined, nodeId: string): TaskGroup | undefined =>

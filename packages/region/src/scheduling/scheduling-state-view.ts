@@ -80,6 +80,11 @@ export class SchedulingStateView implements SchedulingState, CoreState {
     return groupOn(this.ingress, nodeId);
   }
 
+  /** @internal */
+  isServed(namespace: string): boolean {
+    return this.ingress?.namespaces.includes(namespace) === true;
+  }
+
   #claims(job: JobKey, group: string, volumeName: string): ReturnType<NonNullable<VolumeState['claims']>> {
     return [...this.#reader.find(VOLUME_CLAIMS, 'job', jobKey(job))]
       .filter((claim) => claim.taskGroup === group && claim.volumeName === volumeName)

@@ -1,6 +1,8 @@
 import type { HostVolume, Job, Node, TaskGroup } from '@steppe/domain';
 import {
   cniNetworkName,
+  PRIVATE_PORTS_META,
+  privatePortsProblem,
   volumeName,
   type Constraint,
   type PlacementCause,
@@ -8,6 +10,7 @@ import {
 } from '@steppe/domain/internal';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { constraintText } from '../feasibility/feasibility.js';
+import { OPEN_PRIVATE_PORTS } from '../feasibility/private-ports.js';
 import { resolveTarget } from '../feasibility/target.js';
 import { volumeProblem, type VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
@@ -121,6 +124,11 @@ const MISSING = 'does not exist';
 
 function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly Node[]): PlacementCause | undefined {
   const where = counted(nodes.length, 'node');
+  if (reason === OPEN_PRIVATE_PORTS) {
+    const message = `Private ports cannot be enforced on ${where}. Run the agent as root, with nft and ip; or open the ports with meta { ${PRIVATE_PORTS_META} = "" } in the group, or -private-port=false for an app`;
+    const problems = listed(nodes.flatMap(({ attributes }) => privatePortsProblem(attributes) ?? []));
+    return causeOf('network', nodes.length, message, `${message}. The nodes report ${problems}`);
+  }
   if (reason === 'missing network') {
     const mode = networks[0]?.mode || 'host';
     const modes = offeredBy(nodes, ({ resources: { interfaces = [] } }) => interfaces.map((each) => each.mode));

@@ -6,6 +6,7 @@ import { obstacleReason } from '../csi/obstacle-reason.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { DRIVERS, HOST_NETWORKS, NETWORK, problemOf } from '../rules/built-in-rules.js';
 import { meets } from './condition.js';
+import { leavesOpen, OPEN_PRIVATE_PORTS, privateNetworks } from './private-ports.js';
 import { usesVolumes, volumeProblem, type VolumeUser } from './volumes.js';
 import { isUniqueTarget, resolveTarget } from './target.js';
 
@@ -19,7 +20,7 @@ export interface ClassFindings {
 }
 
 interface Placed extends Pick<VolumeUser, 'name' | 'claims'> {
-  /** Whether it is on the node already, so that it has its CSI volumes whatever has become of their plugins. */
+  /** Whether it is on the node already, so that it has its CSI volumes and its ports whatever has become of the node. */
   readonly isInPlace?: boolean;
 }
 
@@ -35,6 +36,7 @@ interface GroupScope extends Scope {
   readonly unsupported: string | undefined;
   /** The CSI volumes that the group requests. */
   readonly resources: readonly string[];
+  readonly privateNetworks: readonly string[];
 }
 
 const CLASS_INELIGIBLE = 'computed class ineligible';
@@ -88,6 +90,7 @@ export class Feasibility {
       ) ??
       this.#conditionProblem(node, scope.escaped) ??
       problemOf(HOST_NETWORKS, candidate) ??
+      (allocation.isInPlace !== true && leavesOpen(node, scope.privateNetworks) ? OPEN_PRIVATE_PORTS : undefined) ??
       volumeProblem(node, { ...allocation, job: this.#job, group }, this.#context) ??
       distinctProblem(node, this.#jobScope.distinct, this.#context) ??
       distinctProblem(node, scope.distinct, this.#context, group.name) ??
@@ -178,7 +181,12 @@ export class Feasibility {
     if (scope === undefined) {
       const constraints = [...group.constraints, ...group.tasks.flatMap((task) => task.constraints)];
       const resources = csiRequests(group).map(({ source }) => volumeResource(this.#job.namespace, source));
-      scope = { ...scopeOf(constraints), resources, unsupported: unplaceableReason(this.#job, group) };
+      scope = {
+        ...scopeOf(constraints),
+        resources,
+        privateNetworks: privateNetworks(this.#job, group, this.#context.state),
+        unsupported: unplaceableReason(this.#job, group),
+      };
       this.#groupScopes.set(group.name, scope);
     }
     return scope;

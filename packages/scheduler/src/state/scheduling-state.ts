@@ -42,6 +42,8 @@ export interface SchedulingState {
   holdsPlace(namespace: string, id: string): boolean;
   /** The group of that job, if it is enabled and this node has its volume. @internal */
   ingressOn(nodeId: string): TaskGroup | undefined;
+  /** Whether the ingress serves a namespace. @internal */
+  isServed?(namespace: string): boolean;
 }
 
 /** The part of a region's state that concerns CSI volumes. */

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { Member, NodeRegistration } from '@steppe/domain';
-import type { Commit } from '@steppe/state';
+import { JOBS, type Commit } from '@steppe/state';
 import { NODES } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { AddressFeed } from './address-feed.js';
@@ -22,10 +22,11 @@ const server = (address: string, status: string, tags = {}): Member =>
 
 function createRegion(members: readonly Member[] = []) {
   const [clock, nodes, listeners] = [new SimClock(), new Map<string, object>(), new Set<(commit: Commit) => void>()];
+  let ingress: object | undefined;
   const snapshot = {
     tableIndex: () => 1,
     rows: () => [...nodes.values()],
-    get: (_: unknown, id: string) => nodes.get(id),
+    get: (table: unknown, id: string) => (table === NODES ? nodes.get(id) : ingress),
   };
   const state = {
     snapshot: () => snapshot as never,
@@ -39,7 +40,17 @@ function createRegion(members: readonly Member[] = []) {
     else nodes.set(id, { ...nodeAt(text), id });
     for (const listener of listeners) listener({ index: 1, mutations: [{ op: 'delete', table: NODES.name, key: id }] });
   };
-  return { clock, addresses, write, feed: new AddressFeed({ addresses, state, clock }) };
+  const serve = (...namespaces: readonly string[]): void => {
+    ingress = {
+      namespace: '',
+      id: '',
+      version: 0,
+      stop: false,
+      meta: { steppe_ingress: JSON.stringify({ namespaces }) },
+    };
+    for (const listener of listeners) listener({ index: 1, mutations: [{ op: 'delete', table: JOBS.name, key: '' }] });
+  };
+  return { clock, addresses, write, serve, feed: new AddressFeed({ addresses, state, clock }) };
 }
 
 test('a node names only a bounded number of valid addresses', () => {
@@ -89,4 +100,14 @@ test.each([true, false])('a new node waits for another, but not for long (it con
   expect(isAdmitted).toBe(confirms);
   await clock.advance(2_000);
   expect(isAdmitted).toBe(true);
+});
+
+test('a held query ends when the ingress serves another namespace', async () => {
+  const { clock, feed, serve } = createRegion();
+  serve('shop');
+  const first = await feed.read('n1', '', signal);
+  const second = feed.read('n1', first.version, signal);
+  serve('docs', 'shop');
+  await clock.advance(1_000);
+  expect([first.served, (await second).served]).toEqual([['shop'], ['docs', 'shop']]);
 });

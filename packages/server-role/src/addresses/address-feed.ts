@@ -1,14 +1,15 @@
 import { ADDRESSES_WAIT_MS } from '@steppe/agent-core/internal';
 import type { AddressChanges } from '@steppe/domain/internal';
+import { readServedNamespaces } from '@steppe/region/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
-import type { StateStore } from '@steppe/state';
+import { JOBS, type Commit, type StateStore } from '@steppe/state';
 import { randomUUID } from 'node:crypto';
 import type { RegionAddresses } from './region-addresses.js';
 
 interface AddressFeedDeps {
   readonly addresses: Pick<RegionAddresses, 'list' | 'has' | 'onDidChange'>;
-  readonly state: Pick<StateStore, 'catchUp'>;
+  readonly state: Pick<StateStore, 'catchUp' | 'snapshot' | 'onDidCommit'>;
   readonly clock: Clock;
 }
 
@@ -28,7 +29,7 @@ const MAX_LOG = 1_024;
 const BATCH_MS = 250;
 const CHECK_MS = 25;
 
-/** Sends nodes the changes of the region's addresses, and knows which of them have applied these. */
+/** Sends nodes the changes of the region's addresses and the namespaces of the ingress, and knows which of them have applied these. */
 export class AddressFeed {
   readonly #deps: AddressFeedDeps;
   /** Each server counts for itself, and starts again with its process. */
@@ -38,6 +39,7 @@ export class AddressFeed {
   readonly #held = new Set<WakeableSleep>();
   #count = 0;
   #isListening = false;
+  #served: readonly string[] = [];
 
   constructor(deps: AddressFeedDeps) {
     this.#deps = deps;
@@ -46,7 +48,11 @@ export class AddressFeed {
   /** Blocks while `version` is current. @throws STATE_ENGINE_UNAVAILABLE */
   async read(name: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
     const { addresses, state } = this.#deps;
-    if (!this.#isListening) addresses.onDidChange((changed) => this.#append(changed));
+    if (!this.#isListening) {
+      addresses.onDidChange((changed) => this.#append(changed));
+      state.onDidCommit((commit) => this.#readServed(commit));
+      this.#readServed(undefined);
+    }
     this.#isListening = true;
     const [origin, count] = version.split('/');
     const confirmed = origin === this.#origin ? Number(count) : -1;
@@ -78,6 +84,13 @@ export class AddressFeed {
     return false;
   }
 
+  #readServed(commit: Commit | undefined): void {
+    if (commit?.mutations.some(({ table }) => table === JOBS.name) === false) return;
+    const before = this.#served;
+    this.#served = readServedNamespaces(this.#deps.state.snapshot());
+    if (this.#served.join() !== before.join()) this.#append([]);
+  }
+
   #append(changed: readonly string[]): void {
     this.#count += 1;
     if (this.#log.push(changed) > MAX_LOG) this.#log.shift();
@@ -99,12 +112,14 @@ export class AddressFeed {
   #changesAfter(confirmed: number): AddressChanges {
     const { addresses } = this.#deps;
     const version = `${this.#origin}/${this.#count}`;
+    const served = this.#served;
     const missed = this.#count - confirmed;
     const isLogged = confirmed >= 0 && missed >= 0 && missed <= this.#log.length;
-    if (!isLogged) return { version, isWhole: true, added: addresses.list(), removed: [] };
+    if (!isLogged) return { version, served, isWhole: true, added: addresses.list(), removed: [] };
     const changed = [...new Set(this.#log.slice(this.#log.length - missed).flat())];
     return {
       version,
+      served,
       isWhole: false,
       added: changed.filter((address) => addresses.has(address)),
       removed: changed.filter((address) => !addresses.has(address)),

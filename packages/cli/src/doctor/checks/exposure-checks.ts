@@ -13,7 +13,7 @@ const MAX_NAMED = 5;
 const REMEDIES = {
   AGENT_PORTS_OPEN:
     'On its machine, run `steppe start -close-ports` as root. For an agent that you have configured by hand, set close_ports = true, and restart it.',
-  TASK_PORTS_OPEN: `If only the region should reach them, list their labels in the meta key ${PRIVATE_PORTS_META} of their groups, and run the jobs again. Deploy apps that the ingress serves again.`,
+  TASK_PORTS_OPEN: `If only the region should reach them, list their labels in the meta key ${PRIVATE_PORTS_META} of their groups, and run the jobs again.`,
   PRIVATE_PORTS_OPEN:
     'Install nftables and iproute2, and run its agent as root, with this version of Steppe. Until then, close those ports in the firewall of your provider.',
   TASK_PORTS_UNKNOWN: 'Repeat this command with a longer -timeout, or with a token that may read nodes and jobs.',

@@ -1,5 +1,6 @@
 import type { Allocation, ApiClient, RequestOptions } from '@steppe/api';
-import { isIngress, privateLabels } from '@steppe/domain/internal';
+import { JOB_WIRE } from '@steppe/domain';
+import { isIngress, privateLabels, servicesOfGroup } from '@steppe/domain/internal';
 
 /** A port of a running allocation. */
 export interface TaskPort {
@@ -19,19 +20,26 @@ export async function readTaskPorts(
   options: RequestOptions,
 ): Promise<readonly TaskPort[]> {
   const allocations = await client.get('/v1/node/{id}/allocations', { id, stale: true }, options);
-  return (allocations ?? []).filter(({ ClientStatus }) => ClientStatus === 'running').flatMap(portsOf);
+  const { Namespaces } = await client.get('/v1/steppe/ingress', { stale: true, namespace: '*' }, options);
+  return (allocations ?? [])
+    .filter(({ ClientStatus }) => ClientStatus === 'running')
+    .flatMap((each) => portsOf(each, Namespaces));
 }
 
-function portsOf({ Namespace, JobID, Job, TaskGroup, AllocatedResources }: Allocation): readonly TaskPort[] {
-  const group = Job?.TaskGroups?.find(({ Name }) => Name === TaskGroup);
-  const labels = privateLabels(Job?.Meta, group?.Meta);
-  const services = [group, ...(group?.Tasks ?? [])].flatMap((owner) => owner?.Services ?? []);
+function portsOf(
+  { Namespace, JobID, Job, TaskGroup, AllocatedResources }: Allocation,
+  served: readonly string[],
+): readonly TaskPort[] {
+  const job = JOB_WIRE.decode(Job ?? {}, 'Job');
+  const group = job.taskGroups.find(({ name }) => name === TaskGroup);
+  if (group === undefined) return [];
+  const labels = privateLabels(job, group, served.includes(Namespace));
   return (AllocatedResources?.Shared?.Ports ?? []).map(({ Label = '', HostIP = '' }) => ({
     job: `${Namespace}/${Job?.ParentID || JobID}`,
     isOfIngress: isIngress(Namespace, JobID),
     label: Label,
     address: HostIP,
     isPrivate: labels.includes(Label),
-    isService: services.some(({ PortLabel }) => PortLabel === Label),
+    isService: servicesOfGroup(group).some(({ portLabel }) => portLabel === Label),
   }));
 }

@@ -7,8 +7,8 @@ export interface AddressWatchDeps {
   readonly read: (server: string, version: string, signal: AbortSignal) => Promise<AddressChanges>;
   /** The node's current server first. */
   readonly servers: () => readonly string[];
-  /** Gets the whole list. New nodes wait for their work until it has resolved. */
-  readonly onChange: (addresses: ReadonlySet<string>) => Promise<void>;
+  /** Gets the whole list, and the namespaces that the ingress serves. New nodes wait for their work until it has resolved. */
+  readonly onChange: (addresses: ReadonlySet<string>, served: readonly string[] | undefined) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -51,12 +51,12 @@ export class AddressWatch {
       const reply = await read(server, this.#version, signal).catch((error: unknown) => void failures.push(error));
       signal.throwIfAborted();
       if (reply === undefined) continue;
-      const { version, isWhole, added, removed } = reply;
+      const { version, isWhole, added, removed, served } = reply;
       if (version === this.#version) return 0;
       const addresses = new Set([...(isWhole ? [] : this.#addresses), ...added]);
       for (const address of removed) addresses.delete(address);
       [this.#version, this.#addresses] = [version, addresses];
-      await onChange(addresses);
+      await onChange(addresses, served);
       return 0;
     }
     logger.debug('no server has sent the addresses of the region', { errors: failures.map(String).join('; ') });

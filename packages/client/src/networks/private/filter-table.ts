@@ -9,7 +9,14 @@ export interface FilteredPorts {
   /** Anything that is not the address of a machine is ignored. */
   readonly admitted: Iterable<string>;
   /** Local addresses on which one of the ports stays open. */
-  readonly except?: readonly { readonly address: string; readonly port: number }[];
+  readonly except?: readonly Endpoint[];
+  /** Where tasks have the ports in networks of their own, to which a neighbour may have a route. */
+  readonly inner?: readonly Endpoint[];
+}
+
+export interface Endpoint {
+  readonly address: string;
+  readonly port: number;
 }
 
 /** `drop` leaves the caller waiting, and `reject` tells it at once. */
@@ -22,6 +29,8 @@ const SET_TYPES = {
   admitted6: 'ipv6_addr',
   open4: 'ipv4_addr . inet_service',
   open6: 'ipv6_addr . inet_service',
+  inner4: 'ipv4_addr . inet_service',
+  inner6: 'ipv6_addr . inet_service',
   uplinks: 'iface_index',
 } as const;
 type SetName = keyof typeof SET_TYPES;
@@ -31,22 +40,29 @@ const SETS = Object.keys(SET_TYPES) as readonly SetName[];
 export type Elements = Readonly<Record<SetName, ReadonlySet<string>>>;
 
 /** @param uplinks - indexes of the bridges that lead to other machines */
-export function elementsOf({ tcp, udp, admitted, except = [] }: FilteredPorts, uplinks: readonly number[]): Elements {
+export function elementsOf(ports: FilteredPorts, uplinks: readonly number[]): Elements {
+  const { tcp, udp, admitted, except = [], inner = [] } = ports;
   const addresses = [...admitted].flatMap((text) => machineAddress(text) ?? []);
-  const open = except.flatMap(({ address, port }) => {
-    const valid = machineAddress(address);
-    return valid !== undefined && isPort(port) ? `${valid} . ${port}` : [];
-  });
   return {
     tcp_ports: new Set(tcp.filter(isPort).map(String)),
     udp_ports: new Set(udp.filter(isPort).map(String)),
     admitted4: new Set(addresses.filter((address) => !isIPv6(address))),
     admitted6: new Set(addresses.filter((address) => isIPv6(address))),
-    open4: new Set(open.filter((element) => !element.includes(':'))),
-    open6: new Set(open.filter((element) => element.includes(':'))),
+    open4: pairsOf(except, false),
+    open6: pairsOf(except, true),
+    inner4: pairsOf(inner, false),
+    inner6: pairsOf(inner, true),
     uplinks: new Set(uplinks.map(String)),
   };
 }
+
+const pairsOf = (endpoints: readonly Endpoint[], ofIpv6: boolean): ReadonlySet<string> =>
+  new Set(
+    endpoints.flatMap(({ address, port }) => {
+      const valid = machineAddress(address);
+      return valid !== undefined && isIPv6(valid) === ofIpv6 && isPort(port) ? `${valid} . ${port}` : [];
+    }),
+  );
 
 const isPort = (port: number): boolean => Number.isInteger(port) && port > 0 && port <= 65_535;
 
@@ -56,7 +72,6 @@ const chainsOf = (refusal: Refusal) => [
     hook: '',
     rules: [
       'iif lo return',
-      'fib daddr type != local return',
       'ip saddr @admitted4 return',
       'ip6 saddr @admitted6 return',
       // Tasks and containers, also on a bridge that an engine creates later.
@@ -70,11 +85,14 @@ const chainsOf = (refusal: Refusal) => [
     name: 'prerouting',
     // After connection tracking (-200), and before DNAT (-100) changes the port.
     hook: 'type filter hook prerouting priority -110;',
-    rules: [
-      // To the tracking, a connection that is older than this table looks new.
-      'tcp dport @tcp_ports tcp flags & (syn | ack) == syn jump outsiders',
-      'udp dport @udp_ports ct state new jump outsiders',
-    ],
+    // To the tracking, a TCP connection that is older than this table looks new.
+    rules: Object.entries({ tcp: 'tcp flags & (syn | ack) == syn', udp: 'ct state new' }).flatMap(
+      ([protocol, isNew]) => [
+        `${protocol} dport @${protocol}_ports ${isNew} fib daddr type local jump outsiders`,
+        `ip daddr . ${protocol} dport @inner4 ${isNew} jump outsiders`,
+        `ip6 daddr . ${protocol} dport @inner6 ${isNew} jump outsiders`,
+      ],
+    ),
   },
 ];
 

@@ -51,5 +51,8 @@ export function closedPorts(
   ].filter(
     ({ address, port }) => ports.includes(port) && !held.some((own) => own.value === port && own.hostIp === address),
   );
-  return { tcp: ports, udp: ports, except };
+  const inner = claims.flatMap((claim) =>
+    Object.values(claim.inner ?? {}).flatMap((all) => all.filter(({ of }) => claim.ports.includes(of))),
+  );
+  return { tcp: ports, udp: ports, except, inner };
 }

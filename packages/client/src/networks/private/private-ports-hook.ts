@@ -5,8 +5,21 @@ import { privatePortsOf, type PrivatePorts } from './private-ports.js';
 
 /** Closes the private ports of an allocation before its network and its tasks exist, or says why they are open. */
 export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePorts): AttachedHook | undefined {
-  if (privatePortsOf(allocation.current()).length === 0) return undefined;
+  if (privatePortsOf(allocation.current(), true).length === 0) return undefined;
   const { id, isRestored } = allocation;
+  const findProblem = (): string | undefined => privatePortsProblem(allocation.current().node.attributes);
+  const coverGroup = async (): Promise<void> => {
+    const { address, addressIpv6 } = allocation.network() ?? {};
+    if (address) await ports.cover(allocation.current(), '', [address, addressIpv6 ?? address], {});
+  };
+  const update = (): void => {
+    // The filter repeats what has failed.
+    if (findProblem() === undefined)
+      void ports
+        .update(allocation.current())
+        .then(coverGroup)
+        .catch(() => undefined);
+  };
   const tell = (problem: string | undefined): void => {
     const event = RUNNER_EVENTS.privatePorts(problem);
     for (const task of allocation.tasks()) {
@@ -16,11 +29,21 @@ export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePor
   };
   return {
     setUp: async ({ signal }) => {
-      const problem = privatePortsProblem(allocation.current().node.attributes);
-      if (problem !== undefined) return tell(problem);
-      await ports.claim(allocation.current(), { isRestored, signal });
-      if (!signal.aborted) tell(undefined);
+      // An update in place has put it behind the ingress.
+      if (!isRestored && allocation.tasks().some((task) => task.running() !== undefined)) return update();
+      const problem = findProblem();
+      if (problem === undefined) await ports.claim(allocation.current(), { isRestored, signal });
+      // Without a claim, the node does not learn what the ingress serves.
+      if (!signal.aborted && privatePortsOf(allocation.current(), false).length > 0) tell(problem);
     },
+    prepare: coverGroup,
+    updated: update,
+    forTask: (task) => ({
+      started: async () => {
+        const { address, ports: mapped = {} } = task.running()?.network ?? {};
+        if (address) await ports.cover(allocation.current(), task.name, [address], mapped);
+      },
+    }),
     tearDown: () => ports.release(id),
   };
 }

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import type { AssignedAllocation } from '@steppe/domain';
+import { JOB_WIRE, type AssignedAllocation } from '@steppe/domain';
 import { INGRESS_JOB, type AddressChanges } from '@steppe/domain/internal';
 import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, deferCleanup, eventually, RecordingLogger, SimClock } from '@steppe/testing';
@@ -10,21 +10,37 @@ import { PrivatePorts } from './private-ports.js';
 const FRESH = { isRestored: false, signal: new AbortController().signal };
 const INGRESS = { namespace: INGRESS_JOB.namespace, jobId: INGRESS_JOB.id };
 
-const allocation = (id: string, hostIp: string, labels: string, fields = {}): AssignedAllocation =>
+const allocation = (
+  id: string,
+  hostIp: string,
+  labels: string | undefined,
+  fields = {},
+  group = {},
+): AssignedAllocation =>
   ({
     allocation: {
       id,
+      namespace: 'default',
+      taskGroup: 'web',
       ...fields,
-      allocatedResources: { tasks: {}, shared: { ports: [{ label: 'a', value: 443, hostIp }] } },
+      allocatedResources: { tasks: {}, shared: { ports: [{ label: 'a', value: 443, to: 8443, hostIp }] } },
     },
-    job: { meta: { steppe_private_ports: labels }, taskGroups: [] },
+    job: JOB_WIRE.decode(
+      { Meta: labels === undefined ? {} : { steppe_private_ports: labels }, TaskGroups: [{ Name: 'web', ...group }] },
+      'Job',
+    ),
   }) as never;
+const tagged = (tag: string, Value: number): object => ({
+  Networks: [{ [Value === 0 ? 'DynamicPorts' : 'ReservedPorts']: [{ Label: 'a', Value }] }],
+  Services: [{ Provider: 'nomad', PortLabel: 'a', Tags: [tag] }],
+});
+const [ENABLE, DOMAIN] = ['traefik.enable=true', 'traefik.http.routers.steppe_default_shop.rule=Host(`shop.test`)'];
 const OWN = allocation('own', '10.0.0.1', 'a');
 
 /** Servers are named after how they answer. */
 function read(server: string, version: string, signal: AbortSignal): Promise<AddressChanges> {
   if (server === 'down') return Promise.reject(new Error('refused'));
-  const whole = { version: '1', isWhole: true, added: ['10.0.0.9'], removed: [] };
+  const whole = { version: '1', isWhole: true, added: ['10.0.0.9'], removed: [], served: ['shop'] };
   return abortable(version === '' ? whole : new Promise<never>(() => undefined), signal);
 }
 
@@ -61,7 +77,7 @@ async function startNode({ servers = ['present'], others = [], hosts = [], ssh =
 test('a port is closed before its claim resolves, and opens with its release', async () => {
   const node = await startNode({ servers: ['down', 'present'] });
   await node.ports.claim(OWN, FRESH);
-  expect(node.table).toEqual({ tcp: [443], udp: [443], admitted: ['10.0.0.9'], except: [] });
+  expect(node.table).toEqual({ tcp: [443], udp: [443], admitted: ['10.0.0.9'], except: [], inner: [] });
   await node.ports.release('own');
   expect(node.table).toBeUndefined();
 });
@@ -93,4 +109,35 @@ test('the stored addresses outlast an outage of the servers', async () => {
   const alone = await startNode({ file, servers: ['down'], hosts: ['::'] });
   await alone.ports.claim(OWN, { ...FRESH, isRestored: true });
   expect(alone.table?.admitted).toEqual(['10.0.0.9']);
+});
+
+test.each([
+  ['an app with a domain', true, 'default', undefined, tagged(DOMAIN, 443)],
+  ['an app that has opened it', false, 'shop', '', tagged(DOMAIN, 0)],
+  ['a job that the ingress serves', true, 'shop', undefined, tagged(ENABLE, 0)],
+  ['such a job with a static port', false, 'shop', undefined, tagged(ENABLE, 443)],
+  ['a job behind another proxy', false, 'default', undefined, tagged(ENABLE, 0)],
+])('the running allocation of %s has a closed port: %s', async (_, isClosed, namespace, labels, group) => {
+  const node = await startNode();
+  node.live = [allocation('own', '10.0.0.1', labels, { namespace }, group)];
+  await node.ports.claim(node.live[0]!, FRESH);
+  expect(node.table?.tcp).toEqual(isClosed ? [443] : undefined);
+});
+
+test('an update in place closes the port that it gives to the ingress', async () => {
+  const node = await startNode({ hosts: ['::'] });
+  node.live = [allocation('own', '10.0.0.1', undefined, { namespace: 'shop' }, tagged(ENABLE, 0))];
+  await node.ports.update(node.live[0]!);
+  await eventually(() => expect(node.table?.tcp).toEqual([443]));
+});
+
+test('a port is closed in the networks of its group and its containers', async () => {
+  const node = await startNode();
+  await node.ports.claim(OWN, FRESH);
+  await node.ports.cover(OWN, '', ['172.26.64.2'], {});
+  await node.ports.cover(OWN, 'db', ['10.88.0.2'], { a: 5432 });
+  expect(node.table?.inner).toMatchObject([
+    { address: '172.26.64.2', port: 8443 },
+    { address: '10.88.0.2', port: 5432 },
+  ]);
 });

@@ -1,9 +1,10 @@
 import type { AllocatedPort, AssignedAllocation } from '@steppe/domain';
-import { allPortsOf, isIngress, privateLabels } from '@steppe/domain/internal';
+import { allPortsOf, isIngress, privateLabels, staticPortsOf } from '@steppe/domain/internal';
 import { Deferred, type Clock, type Logger } from '@steppe/runtime';
 import { abortable, replaceFile, SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { groupOf } from '../../alloc/task-starts.js';
+import type { DriverNetwork } from '../../drivers/alloc-context.js';
 import type { Listener } from '../../ports/tcp-listeners.js';
 import { AddressWatch, type AddressWatchDeps } from './address-watch.js';
 import { claimPorts, closedPorts, type PublicPort } from './port-claims.js';
@@ -26,9 +27,19 @@ interface PrivatePortsDeps extends Pick<AddressWatchDeps, 'read' | 'servers'> {
 const portsOf = ({ allocation: { allocatedResources } }: Assigned): readonly AllocatedPort[] =>
   allocatedResources === undefined ? [] : allPortsOf(allocatedResources);
 
-export function privatePortsOf(assigned: Assigned): readonly AllocatedPort[] {
-  const labels = privateLabels(assigned.job.meta, groupOf(assigned)?.meta);
+/** @param isServed - whether the ingress serves its namespace */
+export function privatePortsOf(assigned: Assigned, isServed: boolean): readonly AllocatedPort[] {
+  const group = groupOf(assigned);
+  const labels = group === undefined ? [] : privateLabels(assigned.job, group, isServed);
   return labels.length === 0 ? [] : portsOf(assigned).filter(({ label }) => labels.includes(label));
+}
+
+/** Only dynamic ports, which belong to nobody else, so that they can be closed unchecked while their tasks run. */
+function routedOf(assigned: Assigned): NonNullable<Claim['routed']> {
+  const group = groupOf(assigned);
+  const fixed = group === undefined ? [] : staticPortsOf(group);
+  const ports = privatePortsOf(assigned, true).flatMap(({ value }) => (fixed.includes(value) ? [] : value));
+  return { namespace: assigned.allocation.namespace, ports };
 }
 
 const isOfIngress = ({ allocation }: Assigned): boolean => isIngress(allocation.namespace, allocation.jobId);
@@ -43,6 +54,7 @@ export class PrivatePorts {
   readonly #queue = new SerialQueue();
   #claims = new Map<string, Claim>();
   #addresses: readonly string[] | undefined;
+  #served: readonly string[] = [];
   /** Resolves when a server has answered, or the addresses have been loaded; `undefined` while none are followed. */
   #answered: Deferred<void> | undefined;
   #stored = '';
@@ -52,16 +64,16 @@ export class PrivatePorts {
 
   constructor(deps: PrivatePortsDeps) {
     this.#deps = deps;
-    this.#watch = new AddressWatch({ ...deps, onChange: (addresses) => this.#admit(addresses) });
+    this.#watch = new AddressWatch({ ...deps, onChange: (...news) => this.#admit(...news) });
   }
 
   /** Called before the allocations are restored. */
   async load(): Promise<void> {
     const { file } = this.#deps;
     if (file === undefined) return;
-    const { claims, addresses } = await readPrivateRecord(file);
+    const { claims, addresses, served } = await readPrivateRecord(file);
     this.#claims = new Map(Object.entries(claims));
-    this.#addresses = addresses;
+    [this.#addresses, this.#served] = [addresses, served];
     if (this.#claims.size > 0) this.#follow().resolve();
   }
 
@@ -82,9 +94,36 @@ export class PrivatePorts {
   ): Promise<void> {
     const { isRestored, signal } = options;
     const { id } = assigned.allocation;
-    if (!this.#claims.has(id)) this.#claims.set(id, await this.#newClaim(assigned, isRestored));
+    const known = this.#claims.get(id);
+    const claim = known?.ports.length ? known : { ...known, ...(await this.#newClaim(assigned, isRestored)) };
+    this.#claims.set(id, { ...claim, routed: routedOf(assigned) });
     const answered = this.#follow();
     if (!isRestored) await abortable(answered.promise, signal).catch(() => undefined);
+    await this.#sync();
+  }
+
+  /** Called for another version of the job, whose tags may differ. Never rejects. */
+  async update(assigned: Assigned): Promise<void> {
+    const [{ id }, routed] = [assigned.allocation, routedOf(assigned)];
+    if (!this.#claims.has(id) && routed.ports.length === 0) return;
+    this.#claims.set(id, { ports: [], except: [], ...this.#claims.get(id), routed });
+    this.#follow();
+    await this.#trySync();
+  }
+
+  /** Closes the ports at the addresses of a task too. @param mapped - ports in the task by label, where its driver has chosen them */
+  async cover(
+    assigned: Assigned,
+    task: string,
+    addresses: readonly string[],
+    mapped: DriverNetwork['ports'],
+  ): Promise<void> {
+    const claim = this.#claims.get(assigned.allocation.id);
+    if (claim === undefined) return;
+    const endpoints = portsOf(assigned).flatMap(({ label, value, to }) =>
+      addresses.map((address) => ({ address, port: mapped[label] ?? (to > 0 ? to : value), of: value })),
+    );
+    this.#claims.set(assigned.allocation.id, { ...claim, inner: { ...claim.inner, [task]: endpoints } });
     await this.#sync();
   }
 
@@ -101,7 +140,7 @@ export class PrivatePorts {
   /** Called for each change of an allocation, which may have the number of a private port on another address. */
   changed(assigned: Assigned): void {
     const isShared = ({ value }: AllocatedPort): boolean =>
-      [...this.#claims].some(([id, { ports }]) => id !== assigned.allocation.id && ports.includes(value));
+      [...this.#claims].some(([id, claim]) => id !== assigned.allocation.id && this.#closedBy(claim).includes(value));
     if (this.#claims.size > 0 && portsOf(assigned).some(isShared)) void this.#trySync();
   }
 
@@ -120,9 +159,10 @@ export class PrivatePorts {
 
   async #newClaim(assigned: Assigned, isRestored: boolean): Promise<Claim> {
     const { filter, readSockets } = this.#deps;
-    const ports = privatePortsOf(assigned);
+    const ports = privatePortsOf(assigned, false);
     // The sockets may be its own. The ingress stops the tasks that have taken its ports.
-    if (isRestored || isOfIngress(assigned)) return { ports: ports.map(({ value }) => value), except: [] };
+    if (isRestored || ports.length === 0 || isOfIngress(assigned))
+      return { ports: ports.map(({ value }) => value), except: [] };
     const [all, sshPorts] = await Promise.all([readSockets(), filter.sshPorts()]);
     // What is private already can be shared, as with `ignore_collision`.
     const sockets = all.filter(
@@ -134,9 +174,17 @@ export class PrivatePorts {
     return claimPorts(ports, { sockets, sshPorts, publicPorts: this.#publicPorts() });
   }
 
+  #closedBy({ ports, routed }: Claim): number[] {
+    return routed !== undefined && this.#served.includes(routed.namespace) ? [...ports, ...routed.ports] : ports;
+  }
+
+  #heldBy(assigned: Assigned): readonly AllocatedPort[] {
+    return privatePortsOf(assigned, this.#served.includes(assigned.allocation.namespace));
+  }
+
   #publicPorts(): readonly PublicPort[] {
     return this.#deps.live().flatMap((assigned) => {
-      const labels = new Set(privatePortsOf(assigned).map(({ label }) => label));
+      const labels = new Set(this.#heldBy(assigned).map(({ label }) => label));
       const ports = portsOf(assigned).filter(({ label }) => !labels.has(label));
       return ports.map((port) => ({ ...port, isOfIngress: isOfIngress(assigned) }));
     });
@@ -147,9 +195,9 @@ export class PrivatePorts {
     return (this.#answered ??= new Deferred<void>());
   }
 
-  async #admit(addresses: ReadonlySet<string>): Promise<void> {
+  async #admit(addresses: ReadonlySet<string>, served: readonly string[] = this.#served): Promise<void> {
     const answered = this.#answered;
-    this.#addresses = [...addresses];
+    [this.#addresses, this.#served] = [[...addresses], served];
     await this.#trySync();
     answered?.resolve();
   }
@@ -175,8 +223,13 @@ export class PrivatePorts {
   async #apply(): Promise<void> {
     const { filter, live } = this.#deps;
     const admitted = this.#addresses;
-    const ports = closedPorts([...this.#claims.values()], live().flatMap(privatePortsOf), this.#publicPorts());
-    const wanted = admitted === undefined || this.#claims.size === 0 ? undefined : { ...ports, admitted };
+    const claims = [...this.#claims.values()].map((claim) => ({ ...claim, ports: this.#closedBy(claim) }));
+    const ports = closedPorts(
+      claims,
+      live().flatMap((each) => this.#heldBy(each)),
+      this.#publicPorts(),
+    );
+    const wanted = admitted === undefined || ports.tcp.length === 0 ? undefined : { ...ports, admitted };
     const text = wanted === undefined ? '' : JSON.stringify(wanted);
     if (text === this.#applied) return;
     this.#applied = undefined;
@@ -187,7 +240,11 @@ export class PrivatePorts {
   async #store(): Promise<void> {
     const { file, logger } = this.#deps;
     const addresses = this.#addresses && [...this.#addresses];
-    const text = JSON.stringify({ claims: Object.fromEntries(this.#claims), addresses } satisfies PrivateRecord);
+    const text = JSON.stringify({
+      claims: Object.fromEntries(this.#claims),
+      addresses,
+      served: [...this.#served],
+    } satisfies PrivateRecord);
     if (file === undefined || text === this.#stored) return;
     try {
       await replaceFile(file, text, { mode: 0o600 });

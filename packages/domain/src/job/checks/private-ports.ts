@@ -1,6 +1,6 @@
 import { goQuote } from '@steppe/values';
 import type { Job } from '../job.js';
-import { PRIVATE_PORTS_META, privateLabels } from '../private-ports.js';
+import { listedLabels, PRIVATE_PORTS_META } from '../private-ports.js';
 import type { Port } from '../resources.js';
 import type { TaskGroup } from '../task-group.js';
 
@@ -15,7 +15,7 @@ const portsOf = ({ networks, tasks }: TaskGroup): readonly Port[] =>
 
 /** A mistyped label would leave a port open. One in the job's key needs a port in only one group. */
 export function privatePortProblems(group: TaskGroup, job: Job): readonly string[] {
-  const labels = privateLabels(job.meta, group.meta);
+  const labels = listedLabels(job, group);
   const isOwn = Object.hasOwn(group.meta, PRIVATE_PORTS_META);
   const groups = isOwn ? [group] : labels.length > 0 && group === firstHeir(job) ? job.taskGroups : [];
   const known = new Set(groups.flatMap(portsOf).map(({ label }) => label));

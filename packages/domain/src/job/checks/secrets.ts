@@ -50,8 +50,6 @@ function problemsOfIdentity(identity: TaskIdentity): readonly string[] {
   // Tokens contain times in whole seconds.
   else if (ttlMs > 0 && ttlMs < MIN_TTL_MS) problems.push(`ttl must be at least 1s, got ${formatDurationMs(ttlMs)}`);
   if (filepath !== '' && !file) problems.push('file parameter must be true in order to specify filepath');
-  if ([false, 'false'].some((value) => value === config['error_on_missing_key']))
-    problems.push('remove error_on_missing_key, because a task never gets a reference in place of a missing key');
   return problems;
 }
 
@@ -77,5 +75,7 @@ function problemsOfSecret({ name, provider, path, config, env }: TaskSecret): re
   if (provider !== '' && !BUILT_IN_PROVIDERS.has(provider) && Object.keys(config).length > 0) {
     problems.push(`custom plugin provider ${provider} cannot use the config block`);
   }
+  if ([false, 'false'].some((value) => value === config['error_on_missing_key']))
+    problems.push('remove error_on_missing_key, because a task never gets a reference in place of a missing key');
   return problems;
 }

@@ -89,6 +89,7 @@ export class ThreadState {
       allocationsOfNode: (nodeId) => occupancy.ofNode(nodeId) as readonly Allocation[],
       holdsPlace: (namespace, id) => tables.holdsPlace(namespace, id),
       ingressOn: (nodeId) => groupOn(ingress, nodeId),
+      isServed: (namespace) => ingress?.namespaces.includes(namespace) === true,
       nodes: () => tables.nodes(),
       node: (id) => tables.node(id),
     };
