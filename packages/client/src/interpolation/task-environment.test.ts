@@ -160,10 +160,10 @@ test('replaces references in the environment and nested settings, and leaves unk
 });
 
 test('prevents tasks from overriding their directory variables, and keeps the token out of driver settings', () => {
-  const task = { env: { NOMAD_TASK_DIR: '/etc', NOMAD_TOKEN: 'mine' }, config: { token: '${NOMAD_TOKEN}' } };
+  const task = { env: { NOMAD_TASK_DIR: '/etc', NOMAD_TOKEN: 'mine' }, config: { script: 'echo ${NOMAD_TOKEN}' } };
   const { env, config } = environment(task, {}, 'jwt');
   expect(env['NOMAD_TASK_DIR']).toContain('/main/local');
-  expect([env['NOMAD_TOKEN'], config]).toEqual(['jwt', { token: '${NOMAD_TOKEN}' }]);
+  expect([env['NOMAD_TOKEN'], config]).toEqual(['jwt', { script: 'echo ${NOMAD_TOKEN}' }]);
 });
 
 test('hides the secrets and settings of the agent from tasks', () => {
