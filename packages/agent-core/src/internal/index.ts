@@ -46,6 +46,7 @@ export {
   removePath,
   uninstallNode,
   type IsolationGap,
+  decodeAllocRecord,
 } from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';

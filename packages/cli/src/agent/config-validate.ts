@@ -1,27 +1,33 @@
 import { validateTls } from '@steppe/agent-core/internal';
-import { diskFiles, machineInterfaces, type AgentConfig } from '@steppe/config';
+import { diskFiles, machineInterfaces, type AgentConfig, type LoadedConfig } from '@steppe/config';
 import { loadForValidation } from '@steppe/config/internal';
 import { resolveModule } from '@steppe/extension/internal';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
+import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
+import { describeDefault, isUnchosen } from '../defaults/safe-default.js';
+import { TASK_DEFAULTS } from '../defaults/task-defaults.js';
+import { isFromSetup } from '../doctor/facts/installations.js';
 import { defineCommand, UsageError, type Command } from '../shared/command.js';
 
 export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Command =>
   defineCommand({
     flags: {},
     takes: '<file or directory>...',
-    help: 'Checks configuration files and directories as an agent does when it starts, but runs no extensions.',
+    help: "Checks configuration files and directories as an agent does when it starts, but runs no extensions. For files that were written by hand, it also names the defaults that are stricter than Nomad's.",
     run: async ({ args, io }) => {
       if (args.length === 0) throw new UsageError('Must specify at least one config file or directory');
       try {
-        const { config, warnings } = loadForValidation(
+        const loaded = loadForValidation(
           { flags: { config: args }, environment: io.environment },
           { files: diskFiles, interfaces: machineInterfaces, cpuCount: availableParallelism() },
         );
+        const { config, warnings } = loaded;
         if (program === 'steppe-worker' && config.server.enabled)
           throw new Error('it enables the server role, which steppe-worker does not have');
         const ofTls = validateTls(config, Date.now()).map((warning) => `WARNING: ${warning}`);
         for (const warning of [...warnings, ...ofTls, ...missingExtensions(config)]) io.writeError(`${warning}\n`);
+        if (!config.files.every(isFromSetup)) io.writeError(describeStricterDefaults(loaded));
       } catch (error) {
         throw new Error(`Configuration is not valid: ${errorMessage(error)}`, { cause: error });
       }
@@ -31,6 +37,12 @@ export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Comma
   });
 
 export const configValidate = createConfigValidate('steppe');
+
+function describeStricterDefaults(loaded: LoadedConfig): string {
+  const rules = [...AGENT_DEFAULTS, ...TASK_DEFAULTS].filter((each) => isUnchosen(each, loaded));
+  const items = rules.map((each) => `  * ${describeDefault(each)}\n`).join('');
+  return items && `NOTE: These defaults are stricter than Nomad's:\n${items}`;
+}
 
 /** Only warnings, because the files may be meant for another machine. */
 function missingExtensions({ extension }: AgentConfig): readonly string[] {

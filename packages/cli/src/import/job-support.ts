@@ -12,6 +12,7 @@ import {
 } from '@steppe/domain/internal';
 import { isTaskFunction, Template } from '@steppe/template';
 import { errorMessage, goQuote } from '@steppe/values';
+import { TASK_DEFAULTS } from '../defaults/task-defaults.js';
 
 /** How a job of Nomad would fare on Steppe. */
 export interface JobSupport {
@@ -78,6 +79,9 @@ const jobNeeds = ({ taskGroups, priority }: Job, text: string): readonly string[
     ),
   ...(taskGroups.some(hasConsulService) ? ['Consul, if a proxy or another program finds its services there'] : []),
   ...(text.includes('.service.consul') ? ['DNS for .service.consul, from Consul or the agents’ dns block'] : []),
+  ...TASK_DEFAULTS.filter(({ concerns }) => taskGroups.some(({ tasks }) => tasks.some(concerns))).map(
+    ({ line }) => `${line} on its nodes`,
+  ),
   ...(priority > 100 ? [`a job_max_priority of at least ${priority}`] : []),
 ];
 

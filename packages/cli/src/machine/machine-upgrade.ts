@@ -6,7 +6,9 @@ import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { describeOutdated, readVersions } from '../shared/region-versions.js';
+import { describeOutdated } from '../shared/region-versions.js';
+import { checkJobs } from '../upgrade/check-jobs.js';
+import { describeObstacles, jobItems } from '../upgrade/report.js';
 import { listOtherVersions, sharesCa } from './cluster.js';
 import { describeLoginFailure } from './destinations.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
@@ -108,11 +110,11 @@ const major = (version: string): string | undefined => version.split('.')[0];
 
 /** Servers come before clients, and the leader is the last server, so that there is only one election. */
 async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo): Promise<readonly Machine[]> {
-  const { leader, older, tooOld } = await askRegion(machines, io).catch((error: unknown) => {
+  const { leader, older, refusal } = await askRegion(machines, io).catch((error: unknown) => {
     warnTo(io)(`The leader and the versions of other servers are unknown: ${errorMessage(error)}`);
-    return { leader: '', older: [], tooOld: '' };
+    return { leader: '', older: [], refusal: '' };
   });
-  if (tooOld !== '' && flags.force !== true) throw new Error(`${tooOld}Nothing was changed.`);
+  if (refusal !== '' && flags.force !== true) throw new Error(`${refusal}Nothing was changed.`);
   const named = new Set(machines.map(({ facts: { server } }) => server && `${server.name}.${server.region}`));
   const omitted = older.filter((name) => !named.has(name));
   if (omitted.length > 0) {
@@ -129,15 +131,16 @@ async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo)
 async function askRegion(
   machines: readonly Machine[],
   io: CliIo,
-): Promise<{ leader: string; older: readonly string[]; tooOld: string }> {
+): Promise<{ leader: string; older: readonly string[]; refusal: string }> {
   const { caCert } = connectionOf({ flags: {}, io });
   if (!machines.some(({ facts }) => sharesCa(facts, caCert))) throw new Error('you are not connected to their cluster');
   const client = createCommandClient({ flags: {}, io });
   const older = (await listOtherVersions(client)).filter(
     ({ version }) => compareVersionTexts(version, BUILD.steppeVersion) < 0,
   );
-  const tooOld = describeOutdated(await readVersions(client));
-  return { tooOld, leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
+  const region = await checkJobs(client);
+  const refusal = describeOutdated(region.versions) || describeObstacles(jobItems(region).obstacles);
+  return { refusal, leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
 }
 
 function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2m' }: Flags, io: CliIo): Plan {

@@ -33,7 +33,7 @@ export const clientState = defineCommand({
 });
 
 /** @throws an `Error` naming the directory if it is not one of a client */
-function listRecords(directory: string): readonly string[] {
+export function listRecords(directory: string): readonly string[] {
   const problems: unknown[] = [];
   for (const place of PLACES) {
     const path = join(directory, place);

@@ -1,14 +1,15 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { readVersions, type AgentVersion } from '../shared/region-versions.js';
+import type { JobNote, RegionFacts } from './note.js';
 import { JOB_NOTES } from './notes.js';
 
 const PARALLEL_REQUESTS = 8;
 
 export interface JobsCheck {
   /** The jobs that each note concerns. */
-  readonly concerned: ReadonlyMap<(typeof JOB_NOTES)[number], readonly string[]>;
+  readonly concerned: ReadonlyMap<JobNote, readonly string[]>;
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
@@ -16,19 +17,35 @@ export interface JobsCheck {
 }
 
 /** Tests the jobs of all namespaces, except stopped ones and the children of others. */
-export async function checkJobs(client: ApiClient): Promise<JobsCheck> {
-  const stubs = (await client.get('/v1/jobs', { namespace: '*' })).filter(({ Stop, ParentID }) => !Stop && !ParentID);
-  const concerned = new Map<(typeof JOB_NOTES)[number], string[]>(JOB_NOTES.map((note) => [note, []]));
+export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promise<JobsCheck> {
+  const options = signal && { signal };
+  const versions = await readVersions(client, signal);
+  const stubs = (await client.get('/v1/jobs', { namespace: '*' }, options)).filter(
+    ({ Stop, ParentID }) => !Stop && !ParentID,
+  );
+  const concerned = new Map<JobNote, string[]>(JOB_NOTES.map((note) => [note, []]));
+  const region = await readRegion(client, options);
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
-    const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace })).catch((error: unknown) => {
+    const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace }, options)).catch((error: unknown) => {
       if (!isDenied(error)) throw error;
       denied += 1;
       return undefined;
     });
-    for (const [note, names] of concerned) if (job !== undefined && note.applies(job)) names.push(`${namespace}/${id}`);
+    for (const [note, names] of concerned)
+      if (job !== undefined && note.applies(job, region)) names.push(`${namespace}/${id}`);
   });
-  return { concerned, checked: stubs.length - denied, denied, versions: await readVersions(client) };
+  return { concerned, checked: stubs.length - denied, denied, versions };
+}
+
+async function readRegion(client: ApiClient, options: { signal: AbortSignal } | undefined): Promise<RegionFacts> {
+  const stubs = await unlessDenied(unlessMissing(client.get('/v1/nodes', {}, options)));
+  const nodes = await mapLimit(
+    (stubs ?? []).filter(({ Status }) => Status !== 'down'),
+    PARALLEL_REQUESTS,
+    async ({ ID: id }) => (await unlessMissing(client.get('/v1/node/{id}', { id }, options)))?.Attributes ?? {},
+  );
+  return { nodes: stubs && nodes };
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;

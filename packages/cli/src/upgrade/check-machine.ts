@@ -1,5 +1,5 @@
 import { findUndecodableTlsFiles } from '@steppe/agent-core/internal';
-import type { AgentConfig } from '@steppe/config';
+import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
 import { dirname, resolve } from 'node:path';
@@ -10,7 +10,7 @@ import { askLocalVersion } from '../doctor/facts/local-agent.js';
 export interface AgentCheck {
   readonly subject: string;
   /** `undefined` if it cannot be loaded. */
-  readonly config: AgentConfig | undefined;
+  readonly loaded: LoadedConfig | undefined;
   readonly runningVersion: string | undefined;
   /** Why the new version would not start. */
   readonly problems: readonly string[];
@@ -23,12 +23,12 @@ const ASK_TIMEOUT_MS = 10_000;
 export async function checkAgent({ paths, loaded }: Installation, host: SetupHost): Promise<AgentCheck> {
   const subject = paths.join(', ');
   if ('missing' in loaded)
-    return { subject, config: undefined, runningVersion: undefined, problems: [loaded.missing], warnings: [] };
+    return { subject, loaded: undefined, runningVersion: undefined, problems: [loaded.missing], warnings: [] };
   const { config } = loaded.value;
   const runningVersion = await withDeadline({ clock: host.clock, timeoutMs: ASK_TIMEOUT_MS }, (signal) =>
     askLocalVersion(paths, config, signal),
   );
-  const found = { subject, config, runningVersion };
+  const found = { subject, loaded: loaded.value, runningVersion };
   const undecodable = findUndecodableTlsFiles(config);
   if (undecodable.length > 0) return { ...found, problems: undecodable, warnings: [] };
   if (config.extension.length === 0) return { ...found, problems: [], warnings: [] };

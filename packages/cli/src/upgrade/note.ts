@@ -1,3 +1,4 @@
+import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
 
 /** An upgrade note of the changelog, with a test for whom it concerns. */
@@ -10,6 +11,18 @@ export interface Note<Subject> {
   readonly isGeneral?: boolean;
   /** Whether each job that it concerns needs work. All of them are then named. */
   readonly needsAction?: boolean;
+}
+
+export interface JobNote extends Omit<Note<Job>, 'applies'> {
+  readonly applies: (job: Job, region: RegionFacts) => boolean;
+  /** Whether the jobs that it concerns would fail, so that no agent is upgraded before they are changed. */
+  readonly isObstacle?: boolean;
+}
+
+/** What the notes about jobs know of their region. */
+export interface RegionFacts {
+  /** The attributes of the nodes that are not down; `undefined` if the token may not read them. */
+  readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
 }
 
 export interface Machine {

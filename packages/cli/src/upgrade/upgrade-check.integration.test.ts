@@ -8,9 +8,14 @@ interface Given {
   script?: Script;
   config?: string;
   environment?: Record<string, string>;
+  /** Files in the agent's data directory. */
+  files?: Record<string, string>;
 }
 
-async function check(args: readonly string[], { jobs = [], script, config = CLIENT, environment = {} }: Given = {}) {
+async function check(
+  args: readonly string[],
+  { jobs = [], script, config = CLIENT, environment = {}, files }: Given = {},
+) {
   const agent = await startScriptedAgent({
     'GET /v1/jobs': ({ query }) => ({
       body: query['namespace'] === '*' ? jobs.map((job) => ({ ...job, Namespace: 'team' })) : [],
@@ -21,7 +26,7 @@ async function check(args: readonly string[], { jobs = [], script, config = CLIE
   const directory = createTempDirectory();
   const common = `data_dir = "${directory}"\nbind_addr = "127.0.0.1"\nports { http = ${new URL(agent.address).port} }
     advertise { http = "127.0.0.1" rpc = "127.0.0.1" serf = "127.0.0.1" }\n`;
-  const file = join(writeFiles(directory, { 'agent.hcl': common + config }), 'agent.hcl');
+  const file = join(writeFiles(directory, { ...files, 'agent.hcl': common + config }), 'agent.hcl');
   const result = await agent.run('upgrade', ['-check', `-config=${file}`, ...args], '', { environment });
   await agent.stop();
   expect(agent.requests.filter(({ method }) => method !== 'GET')).toEqual([]);
@@ -53,6 +58,7 @@ test.each([
   ['0.6.1', '0.6.0'],
 ])('the oldest version that runs counts, of a server with %s and a node with %s', async (ofServer, ofNode) => {
   const agent = (Status: string, version: string) => ({
+    ID: 'n',
     Name: 'n',
     Status,
     Version: `2+steppe.${version}`,
@@ -74,7 +80,7 @@ test('the job of the backups is named only before the upgrade', async () => {
 });
 
 test('a node that is too old fails the check', async () => {
-  const script = { 'GET /v1/nodes': [{ Name: 'elm', Status: 'initializing', Version: '2+steppe.0.5.0' }] };
+  const script = { 'GET /v1/nodes': [{ ID: 'n', Name: 'elm', Status: 'initializing', Version: '2+steppe.0.5.0' }] };
   const error = expect.stringContaining(
     'The client elm runs Steppe 0.5.0, which is too old: upgrade it to 0.6.0 first',
   );
@@ -110,4 +116,53 @@ test('a configuration or a TLS file in UTF-16 without a byte order mark fails th
     const out = expect.stringMatching(new RegExp(`would not start[^]*${file}: line .* save it as UTF-8`));
     expect(await check([], { config })).toMatchObject({ code: 1, out });
   }
+});
+
+const record = (id: string, config: object, clientStatus = 'running') => {
+  const taskGroups = [{ name: 'g', tasks: [{ name: 't', driver: 'node', config }] }];
+  const allocation = { id, namespace: 'team', jobId: id, taskGroup: 'g', desiredStatus: 'run', clientStatus };
+  const job = { id, namespace: 'team', type: 'service', taskGroups };
+  return { [`client/allocs/${id}.json`]: JSON.stringify({ format: 1, tasks: {}, acknowledged: '', allocation, job }) };
+};
+const RECORDS = {
+  ...record('open', { isolation: 'process' }),
+  ...record('safe', { isolation: 'sandbox' }),
+  ...record('ended', {}, 'complete'),
+};
+
+test('running tasks that a new default refuses fail the check without a token, until the operator has chosen', async () => {
+  const given = { files: RECORDS, script: { 'GET /v1/jobs': denied } };
+  expect(await check(['-from=0.6.0'], given)).toMatchObject({
+    code: 1,
+    out: expect.stringMatching(/Running work would fail:\n.*\n +Tasks of team\/open can fail.*allowed_isolation/),
+  });
+  const config = `${CLIENT}plugin "node" { config { allowed_isolation = ["process"] } }`;
+  expect(await check(['-from=0.6.0'], { ...given, config })).toMatchObject({ code: 0 });
+  expect((await check(['-from=0.7.0'], given)).out).not.toContain('team/open');
+  expect(await check([], given)).toMatchObject({ code: 0, out: expect.stringContaining('team/open') });
+});
+
+test('a record that cannot be read does not pass for checked', async () => {
+  const out = expect.stringContaining('Its tasks cannot be checked');
+  expect(await check(['-from=0.6.0'], { files: { 'client/allocs/a.json': '{' } })).toMatchObject({ code: 1, out });
+});
+
+test('servers without a cluster key fail the check, and a lone one gets a note', async () => {
+  const server = (count: number) => ({ config: `server { enabled = true bootstrap_expect = ${count} }` });
+  const out = expect.stringContaining('insecure = true');
+  expect(await check(['-from=0.6.0'], server(3))).toMatchObject({ code: 1, out });
+  expect(await check(['-from=0.6.0'], server(1))).toMatchObject({ code: 0, out });
+});
+
+test.each([
+  ['process,thread,sandbox', true],
+  ['sandbox', false],
+])('a job outside of the sandbox is named beside a node with %s: %s', async (modes, isNamed) => {
+  const TaskGroups = [{ Name: 'g', Tasks: [{ Name: 't', Driver: 'node', Config: { run: 'program' } }] }];
+  const script = {
+    'GET /v1/nodes': [{ ID: 'n', Name: 'n', Status: 'ready' }],
+    'GET /v1/node/n': { Attributes: { 'driver.node.isolation': modes } },
+  };
+  const { out } = await check(['-from=0.6.0'], { jobs: [{ ID: 'web', TaskGroups } as never], script });
+  expect(/job team\/web .*\n.*allowed_isolation/.test(out)).toBe(isNamed);
 });

@@ -61,7 +61,9 @@ async function createMachine({
   ofPeers,
 }: Situation = {}) {
   const [dir, address, clock] = [createTempDirectory(), ownLoopbackHost(), new ImpatientClock()];
-  writeFiles(dir, { agent: `case "$*" in *-check-extensions) ${trial ?? ':'};; *) exec sleep 604;; esac` });
+  writeFiles(dir, {
+    agent: `case "$*" in *-check-extensions | 'upgrade -check'*) ${trial ?? ':'};; *) exec sleep 604;; esac`,
+  });
   let output = '';
   const write = (text: string | Uint8Array) => void (output += String(text));
   const environment = { PATH: process.env['PATH'], HOME: dir };
@@ -169,6 +171,19 @@ skipUnless(
     for (const flags of [{}, { force: true }, { check: true, address }])
       expect(await machine.upgrade(flags)).toMatchObject(refused('upgrade it to 0.6.0 first'));
     await expect(machine.start()).rejects.toThrow('upgrade it to 0.6.0 first');
+    expect(machine.agent.signalCode).toBeNull();
+  });
+
+  test('does not go on while running work would fail', async () => {
+    const machine = await createMachine();
+    appendFileSync(machine.layout.config, 'dns {\n  enabled = true\n  namespaces = ["a", "b"]\n}\n');
+    expect(await machine.upgrade()).toMatchObject(refused('Running work would fail'));
+    expect(await machine.upgrade({ force: true })).toMatchObject(DONE);
+  });
+
+  test('start replaces an older agent only if the check passes', async () => {
+    const machine = await createMachine({ trial: BROKEN });
+    await expect(machine.start()).rejects.toThrow(/It was not restarted.*no such module/);
     expect(machine.agent.signalCode).toBeNull();
   });
 

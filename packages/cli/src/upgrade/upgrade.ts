@@ -14,13 +14,13 @@ import {
   type Command,
 } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { describeOutdated, readVersions, type AgentVersion } from '../shared/region-versions.js';
+import { describeOutdated, type AgentVersion } from '../shared/region-versions.js';
 import { checkJobs, type JobsCheck } from './check-jobs.js';
 import { checkAgent, type AgentCheck } from './check-machine.js';
-import { jobItems, machineItems, oldestOf, problemItems } from './report.js';
+import { agentItems, describeObstacles, jobItems, joinItems, oldestOf, problemItems } from './report.js';
 
 const NS_PER_MS = 1e6;
-const REGION_TIMEOUT_MS = 5_000;
+const REGION_TIMEOUT_MS = 30_000;
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -58,7 +58,7 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if an agent older than 0.6.0 runs, or if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if an agent older than 0.6.0 runs, if running work would fail, or if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);
@@ -67,19 +67,17 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
       const found = findInstallations(flags.config ?? (flags.dir === undefined ? [] : [flags.dir]), io.environment);
       const agents = await Promise.all(found.map((installation) => checkAgent(installation, context.host)));
       if (flags.check === true) return printCheck(agents, context);
-      const tooOld = describeOutdated([...versionsOf(agents), ...(await readOwnRegion(agents, context))]);
+      const region = await readOwnRegion(agents, context);
+      const tooOld = describeOutdated([...versionsOf(agents), ...(region?.versions ?? [])]);
       if (tooOld !== '') throw new Error(`${tooOld}Nothing was changed.`);
-      const problems = problemItems(agents);
-      if (problems.length > 0 && flags.force !== true)
-        throw new Error(
-          `Nothing was changed, because version ${context.host.version} would not start:\n${problems.join('').trimEnd()}`,
-        );
       const outdated = agents.filter(({ runningVersion }) => runningVersion !== context.host.version);
-      const notes = machineItems(outdated, flags.from, io);
+      const { obstacles, notes } = joinItems(outdated.map((agent) => agentItems(agent, flags.from, io)));
+      const ofJobs = region === undefined || outdated.length === 0 ? [] : jobItems(region).obstacles;
+      const refusal = describeRefusal(agents, [...obstacles, ...ofJobs], context.host);
+      if (refusal !== '' && flags.force !== true) throw new Error(`Nothing was changed.\n${refusal.trimEnd()}`);
       if (notes.length > 0) io.writeOut(`Upgrade notes for this machine:\n${notes.join('')}\n`);
       await startMachine(flags.dir === undefined ? {} : { dir: flags.dir }, context.host, {
         force: flags.force,
-        isChecked: true,
         waitMs,
       });
       return 0;
@@ -101,20 +99,30 @@ function checkFlags(flags: Context['flags']): void {
 }
 
 const versionsOf = (agents: readonly AgentCheck[]): readonly AgentVersion[] =>
-  agents.flatMap(({ config, runningVersion: version }) =>
-    config === undefined || version === undefined ? [] : { role: roleOf(config), name: config.name, version },
+  agents.flatMap(({ loaded, runningVersion: version }) =>
+    loaded === undefined || version === undefined
+      ? []
+      : { role: roleOf(loaded.config), name: loaded.config.name, version },
   );
 
-/** Only a token shows the versions of nodes. An upgrade needs none, and may be what repairs the region. */
-async function readOwnRegion(agents: readonly AgentCheck[], context: Context): Promise<readonly AgentVersion[]> {
+/** Only a token shows the jobs, and the versions of nodes. An upgrade needs none, and may be what repairs the region. */
+async function readOwnRegion(agents: readonly AgentCheck[], context: Context): Promise<JobsCheck | undefined> {
   const { flags, io, host } = context;
-  const versions = await withDeadline({ clock: host.clock, timeoutMs: REGION_TIMEOUT_MS }, async (signal) => {
+  const region = await withDeadline({ clock: host.clock, timeoutMs: REGION_TIMEOUT_MS }, async (signal) => {
     const source = { flags, io: { environment: io.environment } };
-    if (flags.force === true || connectionOf(source).token === '') return [];
-    return readVersions(createCommandClient(source), signal);
-  }).catch((): readonly AgentVersion[] => []);
+    if (flags.force === true || connectionOf(source).token === '') return undefined;
+    return checkJobs(createCommandClient(source), signal);
+  }).catch(() => undefined);
   // The connection may be that of another cluster.
-  return versions.some(({ name }) => agents.some(({ config }) => config?.name === name)) ? versions : [];
+  const names = new Set(agents.map(({ loaded }) => loaded?.config.name));
+  return region?.versions.some(({ name }) => names.has(name)) === true ? region : undefined;
+}
+
+/** Why the upgrade must not go on; empty if it may. */
+function describeRefusal(agents: readonly AgentCheck[], obstacles: readonly string[], host: SetupHost): string {
+  const problems = problemItems(agents);
+  const failures = problems.length > 0 ? `Version ${host.version} would not start:\n${problems.join('')}` : '';
+  return `${failures}${describeObstacles(obstacles)}`;
 }
 
 async function printCheck(agents: readonly AgentCheck[], context: Context): Promise<number> {
@@ -125,8 +133,10 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
   if (tooOld !== '') throw new Error(`${tooOld}\`steppe upgrade -check\` of that release has the notes for that step.`);
   const running = oldestOf(versions.map(({ version }) => version));
   const from = flags.from ?? running;
-  const problems = problemItems(agents);
-  const notes = [...machineItems(agents, flags.from, io), ...(typeof jobs === 'string' ? [] : jobItems(jobs, from))];
+  const ofAgents = agents.map((agent) => agentItems(agent, flags.from, io));
+  const ofJobs = typeof jobs === 'string' ? [] : [jobItems(jobs, from)];
+  const { obstacles, notes } = joinItems([...ofAgents, ...ofJobs]);
+  const refusal = describeRefusal(agents, obstacles, host);
   const scope = [
     agents.length === 0
       ? 'This machine has no agent; -dir or -config names one.'
@@ -135,17 +145,18 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
       ? `The jobs were not checked: ${jobs}`
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
   ];
-  const isUnchecked = typeof jobs === 'string' && agents.every(({ config }) => config === undefined);
+  const isUnchecked = typeof jobs === 'string' && agents.every(({ loaded }) => loaded === undefined);
   const isPartial = typeof jobs === 'string' || jobs.denied > 0;
   const finding = `No upgrade note applies${isPartial ? ' to what was checked, but one may apply to jobs that were not' : ''}.`;
   const verdict = isUnchecked ? 'Nothing was checked, so any upgrade note may apply.' : finding;
   const sections = [
     `Upgrade from ${from ?? 'an unknown version, which -from can name,'} to ${host.version}.\n${scope.join('\n')}\n`,
-    ...(problems.length > 0 ? [`Version ${host.version} would not start:\n${problems.join('')}`] : []),
-    notes.length > 0 ? `Notes that apply:\n${notes.join('')}` : `${verdict}\n`,
+    refusal,
+    notes.length > 0 ? `Notes that apply:\n${notes.join('')}` : '',
+    notes.length + obstacles.length === 0 ? `${verdict}\n` : '',
   ];
-  io.writeOut(sections.join('\n'));
-  return problems.length > 0 ? 1 : 0;
+  io.writeOut(sections.filter(Boolean).join('\n'));
+  return refusal === '' ? 0 : 1;
 }
 
 /** @returns the reason, if the jobs cannot be read */

@@ -56,3 +56,4 @@ export { readTaskDirRecord } from '../migrations/task-dir-records.js';
 export { ClientMetrics } from '../runtime/client-metrics.js';
 export { systemResolver } from '../servers/system-resolver.js';
 export { TASK_EVENTS } from '../task-events.js';
+export { decodeAllocRecord } from '../alloc/stored-alloc-record.js';

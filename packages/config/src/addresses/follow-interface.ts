@@ -27,6 +27,7 @@ export function followInterface(loaded: LoadedConfig, interfaces: Interfaces): L
     return endpoint === joinHostPort(lost, port) ? joinHostPort(found, port) : endpoint;
   };
   return {
+    ...loaded,
     config: {
       ...config,
       bindAddr: found,

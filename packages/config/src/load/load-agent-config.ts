@@ -4,7 +4,7 @@ import { environmentLayer, flagsLayer, overridingEnvironmentLayer, type AgentFla
 import { AGENT_SCHEMA, type AgentConfig } from '../schema/agent-schema.js';
 import { CONSUL_ADDRESS, consulSettings } from '../schema/consul-settings.js';
 import { defaultsOf } from '../schema/field.js';
-import type { Layer, NamedLayer } from '../schema/layer.js';
+import { pathsIn, type Layer, type NamedLayer } from '../schema/layer.js';
 import { mergeLayers } from '../schema/merge.js';
 import { ignoredSettings } from '../validate/ignored-settings.js';
 import { configWarnings, validateConfig } from '../validate/validate-config.js';
@@ -29,6 +29,8 @@ export interface LoadedConfig {
   readonly config: AgentConfig;
   /** Warnings for the operator; none of them prevents the start. */
   readonly warnings: readonly string[];
+  /** The settings that files or flags have given, such as `acl.enabled` and `plugin.docker.config.pids_limit`. */
+  readonly written: ReadonlySet<string>;
 }
 
 /** A configuration with only default values. */
@@ -60,13 +62,13 @@ export function loadForValidation(request: LoadRequest, { files, interfaces, cpu
   try {
     return load(request, { ...read, files, cpuCount }, (config) => resolveAddresses(config, interfaces));
   } catch (error) {
-    const { config, warnings } = load(
+    const { warnings, ...loaded } = load(
       request,
       { ...read, files, cpuCount: Number.POSITIVE_INFINITY },
       resolveExampleAddresses,
     );
     return {
-      config,
+      ...loaded,
       warnings: [...warnings, `WARNING: An agent would not start on this machine: ${errorMessage(error)}`],
     };
   }
@@ -95,13 +97,15 @@ function load(
   const completed = completeIntegrations(merged, { environment, layers, files });
   const config = withAddresses({ ...completed.settings, devMode, files: sources.map(({ file }) => file) });
   validateConfig(config, { cpuCount });
-  const ignored = [...new Set([...sources.map(({ layer }) => layer), ofFlags].flatMap(ignoredSettings))];
+  const given = [...sources.map(({ layer }) => layer), ofFlags];
+  const ignored = [...new Set(given.flatMap(ignoredSettings))];
   const ignoredWarning =
     ignored.length === 0 ? [] : [`WARNING: These settings have no effect in Steppe: ${ignored.join(', ')}`];
   const consulWarning = hasConsul(ofFlags) && consulSettings(config) === undefined ? [UNUSED_CONSUL_FLAGS] : [];
   const ofVariables = completed.warnings.map((warning) => `WARNING: ${warning}`);
   return {
     config,
+    written: new Set(pathsIn(given)),
     warnings: [...warnings, ...ofVariables, ...configWarnings(config), ...ignoredWarning, ...consulWarning],
   };
 }

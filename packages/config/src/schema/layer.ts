@@ -8,3 +8,11 @@ export interface NamedLayer {
   readonly name: string;
   readonly settings: Layer;
 }
+
+/** The paths of all settings and blocks in layers, with dots between their names. */
+export function pathsIn(value: unknown): readonly string[] {
+  if (Array.isArray(value)) return value.flatMap(pathsIn);
+  if (typeof value !== 'object' || value === null) return [];
+  const entries = 'settings' in value && 'name' in value ? [[value.name, value.settings]] : Object.entries(value);
+  return entries.flatMap(([key, inner]) => [String(key), ...pathsIn(inner).map((path) => `${String(key)}.${path}`)]);
+}

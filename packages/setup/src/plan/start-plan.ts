@@ -15,8 +15,6 @@ export type StartStep =
 export interface UpgradeOptions {
   /** Whether to restart it even if the region needs it, or if it is newer. */
   readonly force?: boolean | undefined;
-  /** Whether the caller has found that the new version would start. */
-  readonly isChecked?: boolean;
   /** How long to wait until the region can spare a server. */
   readonly waitMs?: number | undefined;
 }

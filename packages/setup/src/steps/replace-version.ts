@@ -1,7 +1,6 @@
 import { compareVersionTexts } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { join } from 'node:path';
-import { printable } from '../cluster/agent-api.js';
 import { findQuorumProblem, ONLY_TWO } from '../cluster/quorum.js';
 import { parseServers } from '../connection/saved-connection.js';
 import { failure } from '../errors.js';
@@ -16,7 +15,6 @@ import { readAgentData } from './agent-data.js';
 import { announceRestart } from './announce-restart.js';
 import { ownApi, type Installation } from './installation.js';
 import { fetchOwnVersion, refuseOutdatedServers } from './running-versions.js';
-import { tryVersion } from './try-version.js';
 
 const DEFAULT_WAIT_MS = 120_000;
 const POLL_MS = 1_000;
@@ -34,7 +32,7 @@ export async function replaceOtherVersion(
 ): Promise<PlannedRestart | undefined> {
   const { layout, settings } = installation;
   const running = (await fetchOwnVersion(installation)) ?? host.version;
-  const { force = false, isChecked = false, waitMs = DEFAULT_WAIT_MS } = upgrade ?? {};
+  const { force = false, waitMs = DEFAULT_WAIT_MS } = upgrade ?? {};
   const hasOtherNode = upgrade !== undefined && runner === 'systemd' && (await runsOtherNode(layout, host));
   if (running === host.version && !hasOtherNode) return undefined;
   const differs =
@@ -50,12 +48,12 @@ export async function replaceOtherVersion(
     );
   if (!force) await refuseOutdatedServers(installation, `The ${layout.role} ${settings.name} was not restarted.`, host);
   host.print(differs);
-  const trial =
-    force || isChecked
-      ? undefined
-      : await tryVersion({ paths: [layout.config], dataDir: layout.dataDir, layout }, host);
-  if (trial?.problem !== undefined)
-    throw failure(`It was not restarted, because version ${host.version} would not start: ${printable(trial.problem)}`);
+  if (upgrade === undefined) {
+    // `upgrade` has made this check already, for all agents of the machine.
+    const [node, program] = host.agent;
+    const { isOk, output } = await host.run(node, program, 'upgrade', '-check', `-config=${layout.config}`);
+    if (!isOk) throw failure(`It was not restarted. ${output}`);
+  }
   const problem = force || layout.role === 'client' ? undefined : await awaitQuorum(installation, waitMs, host);
   if (problem !== undefined) {
     const remedy =

@@ -1,0 +1,29 @@
+import { expect, test } from '@jest/globals';
+import { JOB_WIRE } from '@steppe/domain';
+import { concernsJob, TASK_DEFAULTS } from './task-defaults.js';
+
+const download = (GetterSource: string, GetterOptions = {}) => ({ Artifacts: [{ GetterSource, GetterOptions }] });
+
+test.each<[string, object, string?]>([
+  ['node', { Config: { module: 'a' } }, 'allowed_isolation'],
+  ['node', { Config: { isolation: 'thread' } }, 'allowed_isolation'],
+  ['node', { Config: { isolation: 'sandbox' } }],
+  ['docker', { Config: { image: 'redis', network_mode: 'host', pids_limit: 4096 } }],
+  ['docker', { Config: { network_mode: 'container:vpn' } }, 'docker.config.allow_foreign_namespaces'],
+  ['docker', { Config: { pid_mode: 'container:db-${NOMAD_ALLOC_ID}' } }],
+  ['podman', { Config: { security_opt: ['seccomp=unconfined'] } }, 'podman.config.allow_unconfined'],
+  ['podman', { Config: { security_opt: ['no-new-privileges'] } }],
+  ['docker', { Config: { pids_limit: 4097 } }, 'pids_limit'],
+  ['docker', { Config: { load: 'image.tar' } }, 'shared_images'],
+  ['podman', { Config: { image: 'localhost/built' } }, 'shared_images'],
+  ['exec', download('git::git@example.com:shop.git'), 'credential_hosts'],
+  ['exec', download('s3::https://s3.example.com/bucket/a'), 'credential_hosts'],
+  ['exec', download('git@example.com:shop.git', { sshkey: 'own' })],
+  ['exec', download('https://example.com/a')],
+  ['exec', { Secrets: [{ Name: 'a', Provider: 'pass', Env: { STORE: 'b' } }] }, 'secret_programs'],
+])('a task of %s with %j needs %s', (Driver, fields, setting = undefined) => {
+  const job = JOB_WIRE.decode({ ID: 'a', TaskGroups: [{ Tasks: [{ Driver, ...fields }] }] }, 'Job');
+  expect(TASK_DEFAULTS.filter((each) => concernsJob(each, job)).map((each) => each.setting)).toEqual(
+    setting === undefined ? [] : [expect.stringContaining(setting)],
+  );
+});

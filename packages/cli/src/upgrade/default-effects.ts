@@ -1,0 +1,55 @@
+// What the safe defaults of this version do to an agent of an earlier one, and to the tasks that it runs.
+import { clientDir, decodeAllocRecord } from '@steppe/agent-core/internal';
+import type { AgentConfig, LoadedConfig } from '@steppe/config';
+import type { Job } from '@steppe/domain';
+import { isTerminalAllocation } from '@steppe/domain/internal';
+import { errorMessage } from '@steppe/values';
+import { readFileSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
+import { describeDefault, isUnchosen } from '../defaults/safe-default.js';
+import { concernsJob, TASK_DEFAULTS } from '../defaults/task-defaults.js';
+import { listRecords } from '../operator/client-state.js';
+
+export interface DefaultEffects {
+  /** Why running work would fail. */
+  readonly obstacles: readonly string[];
+  readonly changes: readonly string[];
+}
+
+const CHOICE = 'Write the setting with any value, also the default, to go on.';
+
+export function findDefaultEffects(loaded: LoadedConfig): DefaultEffects {
+  const unchosen = AGENT_DEFAULTS.filter((each) => isUnchosen(each, loaded));
+  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt?.(loaded.config) === true);
+  return {
+    obstacles: [...abrupt.map((each) => `${describeDefault(each)}. ${CHOICE}`), ...findFailingTasks(loaded)],
+    changes: unchosen.filter((each) => !abrupt.includes(each)).map(describeDefault),
+  };
+}
+
+function findFailingTasks(loaded: LoadedConfig): readonly string[] {
+  const unchosen = TASK_DEFAULTS.filter((each) => isUnchosen(each, loaded));
+  try {
+    const jobs = unchosen.length === 0 ? [] : readRunningJobs(loaded.config);
+    return unchosen.flatMap((each) => {
+      const names = new Set(jobs.filter((job) => concernsJob(each, job)).map((job) => `${job.namespace}/${job.id}`));
+      if (names.size === 0) return [];
+      return `Tasks of ${[...names].toSorted().join(', ')} can fail at their next start. ${describeDefault(each)}. ${CHOICE}`;
+    });
+  } catch (error) {
+    return [`Its tasks cannot be checked: ${errorMessage(error)}`];
+  }
+}
+
+/** The agent's own records need no token. */
+function readRunningJobs(config: AgentConfig): readonly Job[] {
+  const records = join(clientDir(config) ?? '', 'allocs');
+  // Unlike `existsSync`, this throws for a directory that the user may not enter.
+  if (statSync(records, { throwIfNoEntry: false }) === undefined) return [];
+  return listRecords(records).flatMap((path) => {
+    const { allocation, job } = decodeAllocRecord(JSON.parse(readFileSync(path, 'utf8')));
+    if (isTerminalAllocation(allocation)) return [];
+    return { ...job, taskGroups: job.taskGroups.filter(({ name }) => name === allocation.taskGroup) };
+  });
+}
