@@ -39,8 +39,12 @@ export interface BuildOptions {
   readonly target?: string | undefined;
   /** Whether to replace a job that is no app, or an app that has not recorded the target. */
   readonly force?: boolean | undefined;
-  /** Replace all values of the app. Default: it keeps them. */
+  /** The app keeps its other values. */
   readonly values?: Readonly<Record<string, string>> | undefined;
+  /** Whether to remove the values that `values` lacks. */
+  readonly replaceValues?: boolean | undefined;
+  /** Whether the commit may be older than that of the app. */
+  readonly allowOlder?: boolean | undefined;
   /** Whether the project is built already. */
   readonly skipBuild?: boolean | undefined;
   readonly onEvent?: ((event: AppEvent) => void) | undefined;
@@ -68,6 +72,8 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
     target: 'string',
     force: 'boolean',
     values: 'object',
+    replaceValues: 'boolean',
+    allowOlder: 'boolean',
     skipBuild: 'boolean',
     ...SESSION_OPTIONS,
   });
@@ -90,6 +96,8 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
     project,
     values: values && new Map(Object.entries(values)),
     environment: process.env,
+    replacesValues: options.replaceValues,
+    allowsOlder: options.allowOlder,
     skipsBuild: skipBuild,
     force,
     keepsTarget: true,

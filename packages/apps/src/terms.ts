@@ -12,7 +12,10 @@ export interface Terms {
   readonly force: string;
   readonly values: string;
   readonly givenValues: string;
+  readonly replacesValues: string;
   readonly keepValues: string;
+  readonly revertValues: string;
+  readonly allowOlder: string;
   readonly skipBuild: string;
   readonly newVolumes: string;
   /** A deployment with that setting. */
@@ -45,7 +48,10 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     force: '-force',
     values: '-env-file',
     givenValues: 'the file',
+    replacesValues: '-replace-values',
     keepValues: '-keep-values',
+    revertValues: '-yes',
+    allowOlder: '-allow-older',
     skipBuild: '-skip-build',
     newVolumes: '-new-volumes',
     deployAnew: '`steppe deploy -new-volumes`',
@@ -66,7 +72,10 @@ export const TERMS: Readonly<Record<Caller, Terms>> = {
     force: 'the option "force"',
     values: 'the option "values"',
     givenValues: 'the option "values"',
-    keepValues: '"keepValues"',
+    replacesValues: 'the option "replaceValues"',
+    keepValues: '"keepValues": true',
+    revertValues: '"keepValues": false',
+    allowOlder: 'the option "allowOlder"',
     skipBuild: 'the option "skipBuild"',
     newVolumes: '"newVolumes"',
     deployAnew: 'a change of code with "newVolumes"',

@@ -213,7 +213,7 @@ test.concurrent.each(SEEDS)(
           );
         } else if (kind === 'revert' && model.canRevert)
           await run(
-            () => ({ kind }),
+            () => ({ kind, keepValues: false }),
             () => model.revert(),
           );
         else if (kind === 'revertCode' && model.canRevertCode)

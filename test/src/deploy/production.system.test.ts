@@ -196,7 +196,7 @@ skipUnless(
   });
 
   test('is reverted with its cron task', async () => {
-    await run('steppe app revert');
+    await run('steppe app revert -yes');
     expect(await run('steppe app revert')).toContain('has already been reverted');
     expect(await get(URL)).toBe('two hello');
     await expectReport('two hello');

@@ -100,7 +100,7 @@ for (const release of replayed(APP_RELEASES)) {
     }
 
     test('a revert gives the earlier value to the app, its cron task and a command', async () => {
-      await region.steppe('app revert -name=shop');
+      await region.steppe('app revert -yes -name=shop');
       await region.steppe('job periodic force -detach shop/cron-report');
       await expectPage('first\nmigrated\nreported first\n');
       expect(await region.steppe('app run -name=shop -- printenv WORD')).toContain('first');

@@ -2304,6 +2304,7 @@ export interface JobRevertRequest {
   EnforcePriorVersion?: number | null;
   JobID?: string | null;
   JobVersion?: number | null;
+  RevertValues?: boolean | null;
 }
 
 export interface JobScaleStatusResponse {
@@ -7386,6 +7387,7 @@ export interface Paths {
         JobModifyIndex: number;
         Kind: 'code' | 'values' | 'revert';
         RevertOf?: number;
+        RevertValues?: boolean;
         /** What the submitter has recorded. The servers do not read it. */
         Spec: Readonly<Record<string, unknown>> | null;
         Submission?: JobSubmissionInput | null;

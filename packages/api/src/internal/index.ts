@@ -3,7 +3,17 @@
  * @packageDocumentation
  */
 // The console imports only this package.
-export { cronId, describeTraffic, isAppPart, isAppService, marksOf, splitJobId, STEP_PART, stepId } from '#app-marks';
+export {
+  cronId,
+  describeTraffic,
+  isAppPart,
+  isAppService,
+  marksOf,
+  revertedValues,
+  splitJobId,
+  STEP_PART,
+  stepId,
+} from '#app-marks';
 export { decodeText } from '#decode-text';
 export { readDrainWarnings } from './drain-warnings.js';
 export { isRefusal, statusOf } from './is-refusal.js';

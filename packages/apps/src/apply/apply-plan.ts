@@ -87,7 +87,8 @@ async function applyOnce(session: Applying, full: FullPlan): Promise<Outcome> {
 }
 
 /** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
-export async function checkPlan({ client, report }: Session, { app, action }: FullPlan): Promise<void> {
+export async function checkPlan({ client, report }: Session, { app, action, unchosen }: FullPlan): Promise<void> {
+  if (unchosen !== undefined) throw appError('APP_REFUSED', unchosen);
   if (action.type === 'version' && action.needsRoom) await requireRoomFor(client, app, action.job);
   if (action.type !== 'release') return;
   const { domains, settings } = action.spec;
@@ -156,7 +157,7 @@ async function applyAction(plan: FullPlan, session: Applying): Promise<Outcome> 
 function submitRelease(
   { client, author = '' }: Applying,
   app: AppState,
-  { spec, job, kind, revertOf, build }: ReleaseAction,
+  { spec, job, kind, revertOf, keepsValues, build }: ReleaseAction,
   cronJobs: readonly BatchJob[],
 ): Promise<JobRegisterResponse> {
   const release = {
@@ -164,7 +165,7 @@ function submitRelease(
     Kind: kind,
     Author: author,
     Commit: build?.commit ?? '',
-    ...(revertOf !== undefined && { RevertOf: revertOf }),
+    ...(revertOf !== undefined && { RevertOf: revertOf, RevertValues: keepsValues !== true }),
     JobModifyIndex: app.job?.JobModifyIndex ?? 0,
     CronJobs: cronJobs.map((each) => each.job),
     Spec: encodeSpec(spec, job),

@@ -7,11 +7,8 @@ import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { messagesTo, placementFailures, watchUntil } from '#workstation';
 import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
-import type { Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
-import { rightsOf } from '../record/job-rights.js';
-import { changedValues, currentKeys } from '../record/stored-values.js';
 import { hasPrivatePort, judgePrivatePort } from '../status/private-port.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
@@ -33,7 +30,6 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
   judgeHelper(job).forEach(warn);
-  if (revert !== undefined) judgeRevert(app, revert).forEach(warn);
   if (own !== undefined && own.Status !== 'successful') return readFailure(session.client, job, own, revert);
   // The scheduler skips a version that another has replaced before its turn.
   if (own === undefined && (await readJob(session.client, name))?.Version !== version)
@@ -44,16 +40,7 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
 interface Revert {
   /** The version that it repeats. */
   readonly to: number;
-  readonly storedKeys: Strings;
   readonly status: Deployment['Status'];
-}
-
-/** The failed version may have carried values whose own rollout it has cancelled, or that were set while the app was stopped. */
-function judgeRevert(app: AppState, { to, storedKeys }: Revert): readonly string[] {
-  const names = changedValues(currentKeys(app), storedKeys).join(', ');
-  return names === ''
-    ? []
-    : [`the revert to version ${to} also undoes the earlier changes to ${names}; \`steppe app env\` repeats them`];
 }
 
 /** The servers write a revert in the transaction of the failure, as the next version, which repeats the last stable one. */
@@ -71,7 +58,7 @@ async function awaitRevert(session: Session, failed: Deployment): Promise<Revert
     (all) => !all.some(({ Status, TriggeredBy }) => Status === 'pending' && TriggeredBy === 'deployment-watcher'),
   );
   const status = (await awaitDeployment(session, id, next.Version))?.Status ?? 'pending';
-  return { to: stable.Version, storedKeys: rightsOf(stable).storedKeys, status };
+  return { to: stable.Version, status };
 }
 
 async function readFailure(

@@ -17,8 +17,13 @@ skipUnless(test, process.platform === 'linux', 'needs GNU tar').each([
   ['', ['replace'], ARCHIVE, ['new']],
 ])('a restore says %j with the options %j', (problem, options, input, names) => {
   const cwd = writeFiles(createTempDirectory(), { old: '', 'lost+found/a': '' });
-  const { status, stderr } = spawnSync(process.execPath, ['-e', SCRIPT, ...options], { cwd, input, encoding: 'utf8' });
+  const { status, stdout, stderr } = spawnSync(process.execPath, ['-e', SCRIPT, ...options], {
+    cwd,
+    input,
+    encoding: 'utf8',
+  });
   expect([status, stderr]).toEqual([problem === '' ? 0 : 1, expect.stringContaining(problem)]);
+  expect(stdout).toBe(problem === '' ? '' : 'steppe-volume-unchanged');
   expect(readdirSync(cwd).toSorted()).toEqual(['lost+found', ...names]);
 });
 

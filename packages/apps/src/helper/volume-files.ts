@@ -2,12 +2,14 @@
 // oxlint-disable-next-line steppe/child-process -- the helper cannot import other packages
 import { spawnSync } from 'node:child_process';
 // oxlint-disable-next-line steppe/file-replacement -- the whole file system is flushed before and after
-import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync } from 'node:fs';
+import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, writeSync } from 'node:fs';
 import { join } from 'node:path';
 import { withCopies } from './backup-copies.js';
 
 /** Inside of the volume, so that files get to their place without a copy. */
 const STAGE = '.steppe-restore';
+/** A restore that fails prints this if the volume is as it was. */
+export const UNCHANGED = 'steppe-volume-unchanged';
 const FILES_CHANGED = 1;
 /** Unchanged files give the same bytes each time, which a repository of backups stores only once. */
 const FORMAT = ['--posix', '--sparse', '--sort=name', '--pax-option=delete=atime,delete=ctime'];
@@ -34,7 +36,7 @@ function save(directory: string, copies: string | undefined): void {
 
 function restore(directory: string, options: readonly string[]): void {
   if (!options.includes('replace') && namesIn(directory).length > 0)
-    throw new Error('The volume has files. To delete them in favour of those of the archive, add -replace.');
+    throw unchanged('The volume has files. To delete them in favour of those of the archive, add -replace.');
   const stage = join(directory, STAGE);
   const [fresh, old] = [join(stage, 'new'), join(stage, 'old')];
   // A signal still ends tar, but not the exchange of the files.
@@ -46,7 +48,7 @@ function restore(directory: string, options: readonly string[]): void {
   // tar takes a short text for an empty archive.
   if (!isUnpacked || (!options.includes('saved') && namesIn(fresh).length === 0) || run('sync', '-f', fresh) !== 0) {
     remove(stage);
-    throw new Error('The archive could not be unpacked. The volume is unchanged.');
+    throw unchanged('The archive could not be unpacked. The volume is unchanged.');
   }
   try {
     moveAll(directory, old);
@@ -58,6 +60,11 @@ function restore(directory: string, options: readonly string[]): void {
   moveAll(fresh, directory);
   if (run('sync', '-f', directory) !== 0) throw new Error('The files could not be flushed to the disk.');
   remove(stage);
+}
+
+function unchanged(problem: string): Error {
+  writeSync(1, UNCHANGED);
+  return new Error(problem);
 }
 
 const namesIn = (directory: string): readonly Buffer[] =>

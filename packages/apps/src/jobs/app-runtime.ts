@@ -1,7 +1,7 @@
 import type { Constraint, JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
+import { withStored } from '@steppe/domain/apps/internal';
 import { posix } from 'node:path';
 import type { Artifact, Runtime, Strings, TaskCommand } from '../record/app-spec.js';
-import { withStored } from './task-env.js';
 
 /** The name of the task in each group. */
 export const APP_TASK = 'app';

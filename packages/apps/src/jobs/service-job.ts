@@ -1,6 +1,6 @@
 import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
-import { APP_META, BUILD_RULES, variablePath } from '@steppe/domain/apps/internal';
+import { APP_META, BUILD_RULES, splitStored, variablePath } from '@steppe/domain/apps/internal';
 import { PRIVATE_PORTS_META, withImplicitConstraints } from '@steppe/domain/internal';
 import { splitTimeouts } from '../earlier/later-settings.js';
 import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
@@ -9,7 +9,6 @@ import { routeTags } from '../ingress/routes.js';
 import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
 import { CHECK_TIMEOUT_MS, MIN_HEALTHY_MS } from '../record/settings.js';
 import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';
-import { splitStored } from './task-env.js';
 
 const RESTARTS: TaskGroupInput = {
   RestartPolicy: { Attempts: 2, Interval: nanoseconds(60_000), Delay: nanoseconds(1_000) },

@@ -1,10 +1,10 @@
 import type { AppRelease, Job } from '@steppe/api';
+import { changedValues } from '@steppe/domain/apps/internal';
 import { appError } from '../errors.js';
 import { withValues } from '../jobs/service-job.js';
 import { releaseAt, type DeployedApp } from '../record/app-state.js';
 import { isSameReleaseJob } from '../record/deployed-job.js';
 import { rightsOf } from '../record/job-rights.js';
-import { changedValues } from '../record/stored-values.js';
 
 interface Choice {
   readonly version: Job;

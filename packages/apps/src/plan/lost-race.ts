@@ -1,8 +1,9 @@
 // Whether a deployment may follow the changes that have overtaken it. Its author has not seen them, so it must undo none.
+import { changedValues } from '@steppe/domain/apps/internal';
 import { currentCommit, describeCommit } from '../project/commit.js';
 import type { AppState } from '../record/app-state.js';
 import { specOf } from '../record/release-spec.js';
-import { changedValues, currentKeys } from '../record/stored-values.js';
+import { currentKeys } from '../record/stored-values.js';
 import type { FullPlan } from './plan.js';
 
 /** @returns what has happened to the app, if no deployment may follow it unseen */

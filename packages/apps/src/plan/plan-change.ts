@@ -1,5 +1,5 @@
 import type { App, Job } from '@steppe/api';
-import { APP_META } from '@steppe/domain/apps/internal';
+import { APP_META, changedValues } from '@steppe/domain/apps/internal';
 import { isObject } from '@steppe/values/internal';
 import { appError } from '../errors.js';
 import { withValues } from '../jobs/service-job.js';
@@ -19,7 +19,7 @@ import { isAppJob, runningProcesses } from '../record/deployed-job.js';
 import { requireDerivable, requireProcesses } from '../record/job-rights.js';
 import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
-import { assignItems, changedValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
+import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { TERMS } from '../terms.js';
 import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';
@@ -76,7 +76,7 @@ function draftOf(app: AppState, change: Change): Draft {
     case 'revert':
       if (typeof (change.keepValues ?? false) !== 'boolean')
         throw appError('APP_SETTING_INVALID', '"keepValues" must be true or false');
-      return draftRevert(requireDeployed(app), change.to, change.keepValues === true);
+      return draftRevert(requireDeployed(app), change.to, change.keepValues);
     case 'scale':
       if (!isObject(change.counts)) throw appError('APP_SETTING_INVALID', 'A scaling needs "counts", by process');
       return draftScale(requireDeployed(app), change.counts);
@@ -171,6 +171,7 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
 const withKeys = (spec: AppSpec, storedKeys: Strings): AppSpec => ({
   ...spec,
   runtime: { ...spec.runtime, storedKeys },
+  givenNames: spec.givenNames?.filter((name) => spec.runtime.storedKeys[name] === storedKeys[name]),
 });
 
 function judgeEmbedded(spec: AppSpec | undefined, changed: readonly string[]): readonly string[] {
@@ -180,8 +181,8 @@ function judgeEmbedded(spec: AppSpec | undefined, changed: readonly string[]): r
     : [`${spec?.framework} embeds ${names} in the build, so pages keep the old value until the next \`steppe deploy\``];
 }
 
-function draftRevert(app: DeployedApp, to: number | string | undefined, keepsValues: boolean): Draft {
-  const terms = TERMS[app.caller];
+function draftRevert(app: DeployedApp, to: number | string | undefined, choice: boolean | undefined): Draft {
+  const [terms, keepsValues] = [TERMS[app.caller], choice === true];
   const { version, remark } = chooseRevert(app, to, keepsValues);
   // A named version is what `job history` shows, with its counts. Otherwise, going back must not undo a scaling.
   const counts =
@@ -200,13 +201,20 @@ function draftRevert(app: DeployedApp, to: number | string | undefined, keepsVal
   const warnings = judgeCronSource(job, spec);
   if (changed.length === 0) return { action, warnings, remark };
   if (!keepsValues) {
-    const warning = `the revert undoes the changes to ${changed.join(', ')} since version ${job.Version}; ${terms.keepValues} returns only to the code`;
-    return { action, warnings: [...warnings, warning], remark, question: 'Revert these values too?' };
+    const undone = `the changes to ${changed.join(', ')} since version ${job.Version}`;
+    const unchosen = `Nothing was reverted, because that would undo ${undone}, and an old value may have been revoked. Choose ${terms.keepValues} to return only to the code, or ${terms.revertValues} to bring back the old values too.`;
+    const warning = `the revert undoes ${undone}; ${terms.keepValues} returns only to the code`;
+    return { action, warnings: [...warnings, warning], remark, ...(choice === undefined && { unchosen }) };
   }
   requireProcesses(job);
   const lacking = changed.filter((name) => !Object.hasOwn(current, name)).join(', ');
   return {
-    action: { ...action, spec: withKeys(spec, current), job: withValues(job, current), keepsValues },
+    action: {
+      ...action,
+      spec: { ...withKeys(spec, current), givenNames: app.spec.givenNames },
+      job: withValues(job, current),
+      keepsValues,
+    },
     warnings: [
       ...warnings,
       ...(lacking === '' ? [] : [`version ${job.Version} had ${lacking}, which the app no longer has`]),

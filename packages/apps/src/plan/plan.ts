@@ -12,6 +12,7 @@ export type ChangeOf<Built> =
   /**
    * `to` is a version of the job, or its tag. The default is the last release that was deployed and not taken back.
    * With `keepValues`, the app keeps its values and counts, and the default is the last such release with other code.
+   * A revert that would change values is refused unless `keepValues` is true or false.
    */
   | { readonly kind: 'revert'; readonly to?: number | string | undefined; readonly keepValues?: boolean | undefined }
   | { readonly kind: 'scale'; readonly counts: Readonly<Record<string, number>> }
@@ -29,8 +30,8 @@ export interface FullPlan extends Plan {
   readonly action: Action;
   /** Tells the user what was chosen, or why there is nothing to do. */
   readonly remark?: string;
-  /** What a user in a terminal has to confirm. */
-  readonly question?: string;
+  /** The refusal of a revert that changes values, until its caller has chosen that. */
+  readonly unchosen?: string | undefined;
 }
 
 type Action =

@@ -89,7 +89,7 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     ...each,
     run: run && (each.module === layout.helper ? 'program' : run),
   });
-  const { domains, entry, target } = build;
+  const { domains, entry, target, lineage, givenNames } = build;
   const framework = build.framework?.publicPrefix === undefined ? undefined : build.framework.name;
   return {
     format: 1,
@@ -103,6 +103,8 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
     nodeSetting: build.nodeSetting,
     target,
     framework,
+    lineage,
+    givenNames,
   };
 }
 

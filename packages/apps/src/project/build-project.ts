@@ -1,4 +1,4 @@
-import { variablePath } from '@steppe/domain/apps/internal';
+import { changedValues, variablePath } from '@steppe/domain/apps/internal';
 import { readFileSync, realpathSync, statSync } from 'node:fs';
 import { isDeepStrictEqual } from 'node:util';
 import { forgetDigests, messagesTo } from '#workstation';
@@ -11,7 +11,7 @@ import { chooseNode } from '../native/own-node.js';
 import { withCompiled } from '../native/with-compiled.js';
 import { changedError, type AppState } from '../record/app-state.js';
 import { settingsOf } from '../record/settings.js';
-import { changedValues, checkValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
+import { checkValues, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { readTrust } from '../record/trusted-releases.js';
 import { TERMS, type Terms } from '../terms.js';
 import { findUpload } from '../uploads/earlier-upload.js';
@@ -19,8 +19,9 @@ import { planVolumes } from '../volumes/app-volumes.js';
 import { readCommands, type AppCommands } from './app-commands.js';
 import { chooseBuildValues, type AllowedValues } from './build-values.js';
 import { runBuilds } from './build.js';
-import { compareCommits, currentCommit, describeCommit, readCommit } from './commit.js';
+import { compareCommits, describeCommit, readCommit, readLineage, type OwnCommit } from './commit.js';
 import type { Start } from './entry-point.js';
+import { describeKeptValues, givenNamesAfter, mergeValues, refuseStaleValues } from './given-values.js';
 import { ensureIgnored } from './ignore-file.js';
 import { keptSettings } from './kept-settings.js';
 import { packageApp, type PackagedApp } from './package-app.js';
@@ -41,8 +42,7 @@ interface Context extends Session {
 }
 
 /** What does not change when a build is adapted to a later state of its app. */
-interface Built {
-  readonly commit: string;
+interface Built extends OwnCommit {
   /** The values that its scripts have got; `undefined` if none has run. */
   readonly passed: Values | undefined;
   readonly sources: readonly string[];
@@ -71,18 +71,29 @@ interface Repetition {
 async function assemble(
   session: Session,
   app: AppState,
-  request: BuildRequest,
+  asked: BuildRequest,
   { earlier, run: repeat }: Repetition,
 ): Promise<ProjectBuild> {
+  const request = { ...asked, values: mergeValues(app, asked) };
   const { project, settings: chosen, values, environment, isStaged = false } = request;
   const [terms, warn] = [TERMS[app.caller], messagesTo(session.report, 'warning')];
   const context = { ...session, app, request, terms, warn };
   requireReplaceable(context);
   checkValues(values ?? new Map(), terms);
+  // What another change has done meanwhile is judged with the new plan.
+  if (earlier === undefined) refuseStaleValues(app, asked);
+  judgeValues(asked.values ?? new Map()).forEach(warn);
+  describeKeptValues(app, asked).forEach(warn);
   const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
   const installation = readInstallation(project);
   const commit = earlier?.commit ?? (await readCommit(project.directory, environment));
-  const replaces = await compareCommits(project.directory, environment, commit, currentCommit(app.record));
+  const lineage = earlier === undefined ? await readLineage(project.directory, environment) : earlier.lineage;
+  const replaces = await compareCommits(project.directory, environment, { commit, lineage }, app.record);
+  if (replaces?.relation === 'newer' && earlier === undefined && !isStaged && request.allowsOlder !== true)
+    throw appError(
+      'APP_REFUSED',
+      `Nothing was deployed, because the app has ${describeCommit(replaces)}. To go back on purpose, deploy with ${terms.allowOlder}.`,
+    );
   // That is usual in CI, so it is no warning.
   if (replaces?.relation === 'unknown')
     session.report({ type: 'notice', message: `The app has ${describeCommit(replaces)}` });
@@ -102,7 +113,7 @@ async function assemble(
     warn(text);
   };
   const trusts = await readTrust(session.client, app);
-  const kept = keptSettings(app, trusts, request);
+  const kept = keptSettings(app, trusts, asked);
   kept.warnings.forEach(addCaveat);
   const place = { app, targets, isStaged, environment };
   const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
@@ -163,11 +174,13 @@ async function assemble(
     domains,
     entry,
     commit,
+    lineage,
+    givenNames: givenNamesAfter(app, asked),
     replaces,
     isStaged,
     values: values && (() => values),
     forgetDigests: () => forgetDigests(environment),
-    adaptTo: (later, state) => repeat(later, state, { commit, passed, sources: files.sources }),
+    adaptTo: (later, state) => repeat(later, state, { commit, lineage, passed, sources: files.sources }),
   };
   for (const compilation of fitted.compiling?.compilations ?? []) {
     const source = await findUpload(session, app, compilation.name, trusts);
@@ -201,7 +214,6 @@ async function runScripts(
   if (values === undefined && (allowed === 'public' || allowed.length > 0))
     warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
   commands.warnings.forEach(warn);
-  judgeValues(given ?? new Map()).forEach(warn);
   if (values !== undefined) judgeEnvFiles(project.directory, values, commands.framework, terms).forEach(warn);
   const options = { ...context, values: values ?? new Map<string, string>(), allowed, commands, environment };
   if (earlier === undefined) return request.skipsBuild === true ? undefined : runBuilds(installation, options);

@@ -1,7 +1,10 @@
-import type { App } from '@steppe/api';
+import type { App, AppRelease } from '@steppe/api';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import { captureProgram, type Environment } from '@steppe/runtime/internal';
+import { LINEAGE, type Lineage } from '../record/app-spec.js';
 
 const GIT_TIMEOUT_MS = 5_000;
+const MAX_ANCESTORS = 50;
 /** Whoever submits a release chooses its commit, so no other text reaches Git or a message. */
 const COMMIT = /^([\da-f]{7,64})(\+changes)?$/;
 
@@ -32,18 +35,42 @@ export async function readCommit(cwd: string, env: Environment): Promise<string>
   return (await git('status', '--porcelain', '--untracked-files=no')) ? `${commit}+changes` : commit;
 }
 
-/** The commit that serves, or is being rolled out; empty if it is unknown. */
-export const currentCommit = ({ Releases }: App): string =>
-  Releases.find(({ Outcome }) => Outcome === 'deployed' || Outcome === 'pending')?.Commit ?? '';
+/** `undefined` without a repository. */
+export async function readLineage(cwd: string, env: Environment): Promise<Lineage | undefined> {
+  const git = gitIn(cwd, env);
+  // Even a clone of one commit knows the names of its parents.
+  const [header = ''] = (await git('cat-file', 'commit', 'HEAD'))?.split('\n\n') ?? [];
+  const lines = header.split('\n').map((line) => line.split(' '));
+  const time = Number(lines.find(([field]) => field === 'committer')?.at(-2));
+  if (Number.isNaN(time)) return undefined;
+  const parents = lines.flatMap(([field, name = '']) => (field === 'parent' ? name : []));
+  const others = (await git('rev-list', '--skip=1', `--max-count=${MAX_ANCESTORS}`, 'HEAD', '--'))?.split('\n') ?? [];
+  return { time, ancestors: [...new Set([...parents, ...others].filter(Boolean).map(abbreviate))] };
+}
 
-/** @returns `undefined` if the own commit includes the other, or if one of them is unknown */
+const abbreviate = (commit: string): string => commit.slice(0, 12);
+
+const currentRelease = ({ Releases }: App): AppRelease | undefined =>
+  Releases.find(({ Outcome }) => Outcome === 'deployed' || Outcome === 'pending');
+
+/** The commit that serves, or is being rolled out; empty if it is unknown. */
+export const currentCommit = (record: App): string => currentRelease(record)?.Commit ?? '';
+
+/** What a project knows of its commit. */
+export interface OwnCommit {
+  readonly commit: string;
+  readonly lineage: Lineage | undefined;
+}
+
+/** @returns `undefined` if the own commit includes that of the app, or if one of them is unknown */
 export async function compareCommits(
   cwd: string,
   env: Environment,
-  own: string,
-  commit: string,
+  own: OwnCommit,
+  record: App,
 ): Promise<OtherCommit | undefined> {
-  const [, ours, ourChanges] = COMMIT.exec(own) ?? [];
+  const commit = currentCommit(record);
+  const [, ours, ourChanges] = COMMIT.exec(own.commit) ?? [];
   const [, theirs, theirChanges] = COMMIT.exec(commit) ?? [];
   if (ours === undefined || theirs === undefined) return undefined;
   if (ours.startsWith(theirs) || theirs.startsWith(ours))
@@ -51,13 +78,22 @@ export async function compareCommits(
   const git = gitIn(cwd, env);
   const isAncestor = async (a: string, b: string): Promise<boolean> =>
     (await git('merge-base', '--is-ancestor', a, b)) !== undefined;
-  if (await isAncestor(theirs, ours)) return undefined;
+  if (own.lineage?.ancestors.includes(abbreviate(theirs)) === true || (await isAncestor(theirs, ours)))
+    return undefined;
   if (await isAncestor(ours, theirs)) return { commit, relation: 'newer' };
-  if ((await git('rev-parse', '--is-shallow-repository')) === 'false')
-    return { commit, relation: (await git('cat-file', '-t', theirs)) === 'commit' ? 'diverged' : 'missing' };
-  // Even a clone of one commit knows the names of its parents.
-  const [header = ''] = (await git('cat-file', 'commit', ours))?.split('\n\n') ?? [];
-  return header.includes(`\nparent ${theirs}`) ? undefined : { commit, relation: 'unknown' };
+  const isWhole = (await git('rev-parse', '--is-shallow-repository')) === 'false';
+  if (isWhole && (await git('cat-file', '-t', theirs)) === 'commit') return { commit, relation: 'diverged' };
+  if (isRecordedAsOlder(record, [ours, theirs], own.lineage)) return { commit, relation: 'newer' };
+  return { commit, relation: isWhole ? 'missing' : 'unknown' };
+}
+
+/** Decides for a clone that has not been pulled, a shallow one, or none. A rebase gives its commits a later time, so they pass. */
+function isRecordedAsOlder(record: App, [ours, theirs]: readonly [string, string], own: Lineage | undefined): boolean {
+  const other = tryDecodeValue(LINEAGE, currentRelease(record)?.Spec?.['lineage']);
+  if (other?.ancestors.includes(abbreviate(ours)) === true) return true;
+  if (own !== undefined && other !== undefined && own.time !== other.time) return own.time < other.time;
+  const firstOf = (commit: string): number => record.Releases.findLastIndex(({ Commit }) => Commit.startsWith(commit));
+  return firstOf(ours) > firstOf(theirs);
 }
 
 const RELATIONS: Readonly<Record<OtherCommit['relation'], string>> = {

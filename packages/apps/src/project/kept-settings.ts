@@ -30,15 +30,15 @@ export function keptSettings({ job, spec, record, versions }: AppState, trusts: 
 /** What decides which code runs and who reaches it, unless the deployment sets it. The keys identify it. */
 function describe(
   { settings, entry, runtime }: AppSpec,
-  { settings: chosen, values }: BuildRequest,
+  { settings: chosen, values, replacesValues }: BuildRequest,
 ): ReadonlyMap<string, string> {
   const texts = [
     ...(chosen.tags === undefined ? settings.tags.map((tag) => `the tag "${tag}"`) : []),
     ...(chosen.port === undefined && settings.port !== 0 ? [`the port ${settings.port}`] : []),
     ...((chosen.entry ?? chosen.web) === undefined && entry !== undefined ? [`the entry point ${entry}`] : []),
   ];
-  const stored = Object.entries(values === undefined ? runtime.storedKeys : {}).filter(([name]) =>
-    controlsPrograms(name),
+  const stored = Object.entries(replacesValues === true ? {} : runtime.storedKeys).filter(
+    ([name]) => controlsPrograms(name) && values?.has(name) !== true,
   );
   return new Map([
     ...texts.map((text) => [text, text] as const),

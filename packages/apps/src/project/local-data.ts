@@ -1,6 +1,6 @@
 import { closeSync, existsSync, openSync, readSync } from 'node:fs';
 import { join } from 'node:path';
-import { holdsCredentials, type TreeEntry } from '#workstation';
+import { holdsCredentials, relativeName, type TreeEntry } from '#workstation';
 import { isInstalled } from './packages.js';
 
 /** A file or directory that belongs to the developer's machine, and not to a release. */
@@ -44,3 +44,16 @@ function readHeader(path: string): string {
     closeSync(file);
   }
 }
+
+const MAX_NAMES = 10;
+const KINDS = { database: 'the database of this machine', credentials: 'files with a key or token' } as const;
+
+/** Warnings about what an upload leaves out. @param directory - that of the ignore file */
+export const describeLocalData = (localData: readonly LocalData[], directory: string): readonly string[] =>
+  Object.entries(KINDS).flatMap(([kind, subject]) => {
+    const names = localData.filter((each) => each.kind === kind).map(({ path }) => relativeName(directory, path));
+    const more = names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '';
+    return names.length === 0
+      ? []
+      : `leaves out ${subject}: ${names.slice(0, MAX_NAMES).join(', ')}${more}. To ship a file, add the line !PATH to .steppeignore`;
+  });

@@ -17,8 +17,12 @@ import type { PackagedApp } from './package-app.js';
 
 /** What the caller of a build can choose, besides the app and its settings. */
 interface BuildChoices {
-  /** Replace all values of the app. */
+  /** The app keeps its other values. */
   readonly values?: Values | undefined;
+  /** Whether it has no others afterwards. */
+  readonly replacesValues?: boolean | undefined;
+  /** Whether the commit may be older than that of the app. */
+  readonly allowsOlder?: boolean | undefined;
   /** The file of these values, which no release may include. */
   readonly valuesFile?: string | undefined;
   /** That of the build scripts. */
@@ -53,7 +57,7 @@ export interface ShippedFiles {
 export interface ProjectBuild
   extends ShippedFiles,
     Pick<Runtime, 'scope' | 'isolation'>,
-    Pick<AppSpec, 'domains' | 'entry' | 'target'> {
+    Pick<AppSpec, 'domains' | 'entry' | 'target' | 'lineage' | 'givenNames'> {
   /** The state that it was built for. */
   readonly app: AppState;
   readonly project: Package;
@@ -78,7 +82,7 @@ export interface ProjectBuild
   /** The commit of the app, unless this one includes it. */
   readonly replaces: OtherCommit | undefined;
   readonly isStaged: boolean;
-  /** A function, so that no log of a build shows them. */
+  /** All values of the release, if any were given. A function, so that no log of a build shows them. */
   readonly values: (() => Values) | undefined;
   forgetDigests(): Promise<void>;
   /** The same files for a later state of the app. It runs no script. @throws APP_CHANGED if that needs another build */

@@ -41,6 +41,34 @@ export function listOwnFiles(path: string, { packages, module, unneeded, replace
     replaced.includes(each) ||
     ((unneeded.includes(each) || YARN_FILES.test(each)) && !isWanted(each)) ||
     ignores.some((ignored) => ignored(each, isDirectory));
+  return listAllowed(path, isIgnored, isWanted);
+}
+
+/**
+ * Lists the local source of an artifact by the same rules, but with its installed packages.
+ * @param jobDirectory - its ignore file can ask for files too, because a build may empty the source
+ */
+export function listSource(path: string, jobDirectory: string): OwnFiles {
+  const isDirectory = statSync(path).isDirectory();
+  const wants = [isDirectory ? path : dirname(path), jobDirectory].map(readWanted);
+  // The files that `steppe deploy -output` has staged are chosen already.
+  const isStaged = basename(dirname(path)) === STAGING;
+  const ignores = isDirectory && !isStaged ? readIgnoreFile(path) : undefined;
+  const ignored: string[] = [];
+  const listing = listAllowed(
+    path,
+    (each, isInner) => ignores?.(each, isInner) === true && ignored.push(each) > 0,
+    (each) => isStaged || wants.some((wanted) => wanted(each)),
+  );
+  return { ...listing, omitted: [...listing.omitted, ...ignored] };
+}
+
+/** The rule of every upload of a user's files: private files, credentials and databases stay on this machine unless they are wanted. */
+function listAllowed(
+  path: string,
+  isIgnored: (path: string, isDirectory: boolean) => boolean,
+  isWanted: (path: string) => boolean,
+): OwnFiles {
   const listing = statSync(path).isDirectory()
     ? listTree(path, isIgnored, isWanted)
     : listTree(dirname(path), (each) => each !== path, isWanted);

@@ -2,10 +2,8 @@ import { dirname } from 'node:path';
 import { listingText, messagesTo, relativeName } from '#workstation';
 import type { Report } from '../events.js';
 import { TERMS, type Terms } from '../terms.js';
-import type { LocalData } from './local-data.js';
+import { describeLocalData } from './local-data.js';
 import type { ProjectBuild } from './project-build.js';
-
-const MAX_NAMES = 10;
 
 export const portIgnored = ({ setting }: Terms): string =>
   `the value for PORT is ignored, because the job sets it; ${setting('port')} chooses a static port`;
@@ -30,17 +28,9 @@ export function describeRelease(subject: Subject, report: Report): void {
     warn(warning);
   for (const [part, listing] of release.parts) (part === 'app' ? say : detail)(listingText(part, listing).trimEnd());
 
-  const namesOf = (kind: LocalData['kind']): string => {
-    const names = release.localData.filter((each) => each.kind === kind).map(({ path }) => nameOf(path));
-    return (
-      names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ` and ${names.length - MAX_NAMES} more` : '')
-    );
-  };
-  const [databases, credentials] = [namesOf('database'), namesOf('credentials')];
-  const remedy = 'To ship a file, add the line !PATH to .steppeignore';
-  if (databases !== '') warn(`the release leaves out the database of this machine: ${databases}. ${remedy}`);
-  if (credentials !== '') warn(`the release leaves out files with a key or token: ${credentials}. ${remedy}`);
-  if ((subject.app.job === undefined || databases !== '') && volumes.mounts.length === 0 && entry?.isSite !== true)
+  for (const text of describeLocalData(release.localData, project.directory)) warn(`the release ${text}`);
+  const hasDatabase = release.localData.some(({ kind }) => kind === 'database');
+  if ((subject.app.job === undefined || hasDatabase) && volumes.mounts.length === 0 && entry?.isSite !== true)
     say(
       'Files that the app writes do not outlast a release. To keep a directory, add it to "volumes" under "steppe" in package.json.',
     );

@@ -62,6 +62,9 @@ const SETTINGS = v.object({
   run: v.optional(v.string()),
 });
 
+/** What lets a repository that lacks a commit compare its own with it: the time of its committer, and its nearest ancestors. */
+export const LINEAGE = v.object({ time: v.number(), ancestors: listOf(v.string()) });
+
 export const APP_SPEC = v.object({
   format: v.literal(1),
   runtime: RUNTIME,
@@ -79,10 +82,14 @@ export const APP_SPEC = v.object({
   target: v.optional(v.string()),
   /** A framework that embeds values in its pages. */
   framework: v.optional(v.string()),
+  lineage: v.optional(LINEAGE),
+  /** The values that a deployment has given, and nothing else has changed since. */
+  givenNames: v.optional(listOf(v.string())),
 });
 
 export type Strings = Readonly<Record<string, string>>;
 export type AppSpec = Readonly<v.InferOutput<typeof APP_SPEC>>;
+export type Lineage = Readonly<v.InferOutput<typeof LINEAGE>>;
 /** What all tasks of a release share. */
 export type Runtime = Readonly<v.InferOutput<typeof RUNTIME>>;
 /** What differs between them. */

@@ -1,9 +1,9 @@
 // A weaker token may have written a release, and the jobs that are derived from it are registered with the caller's rights. So
 // whatever grants access comes from its job, which the servers have checked, and never from its specification, which they have not.
 import type { Job } from '@steppe/api';
+import { splitStored } from '@steppe/domain/apps/internal';
 import { appError } from '../errors.js';
 import { APP_DIRECTORY, APP_TASK, codeOf, NODE_DIRECTORY } from '../jobs/app-runtime.js';
-import { splitStored } from '../jobs/task-env.js';
 import { PART_NAME } from '../project/package-settings.js';
 import { isVolumeOf, volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';

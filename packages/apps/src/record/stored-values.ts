@@ -1,8 +1,7 @@
 // Each value is an item of the app's variable, whose key never gets another value. So every release keeps its own.
-import { variablePath } from '@steppe/domain/apps/internal';
+import { splitStored, variablePath } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
-import { splitStored } from '../jobs/task-env.js';
 import { frameworkNamed } from '../project/frameworks.js';
 import { isEmbedded } from '../project/value-warnings.js';
 import { TERMS, type Terms } from '../terms.js';
@@ -26,10 +25,6 @@ export function currentKeys({ name, job, spec, record }: AppState): Strings {
   const tasks = job.TaskGroups?.flatMap(({ Tasks }) => Tasks ?? []) ?? [];
   return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
 }
-
-/** The names of the values that are added, changed or removed. */
-export const changedValues = (before: Strings, after: Strings): readonly string[] =>
-  Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
 
 /** @throws APP_SETTING_INVALID */
 export function checkValues(values: Values, terms: Terms): void {
@@ -74,7 +69,7 @@ export function valuesAt({ name, items, caller }: AppState, keys: Strings): Valu
   if (lost.length > 0)
     throw appError(
       'APP_REFUSED',
-      `The variable ${variablePath(name)} has lost the stored ${lost.join(', ')}. Pass all values with ${TERMS[caller].values}.`,
+      `The variable ${variablePath(name)} has lost the stored ${lost.join(', ')}. Pass all values with ${TERMS[caller].values}; ${TERMS[caller].replacesValues} gives up the others.`,
     );
   return new Map(Object.entries(keys).map(([each, key]) => [each, items[key]?.reveal() ?? '']));
 }

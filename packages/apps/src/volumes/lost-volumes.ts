@@ -1,5 +1,5 @@
 // Replaces the lost volumes of a stopped app for a restore. Until one is filled, the record has two entries for it: one without
-// an ID lets the servers create it, and one with the lost ID makes every command refuse to start the app on it.
+// an ID lets the servers create it, and one with the lost ID makes the servers and every command refuse to start the app on it.
 import { unlessMissing } from '@steppe/api/internal';
 import { randomUUID } from 'node:crypto';
 import { appError } from '../errors.js';
@@ -53,6 +53,23 @@ export const despiteUnfilled = (app: DeployedApp): DeployedApp =>
     app,
     app.record.Volumes.filter(({ Source }) => !isUnfilled(app, Source)),
   );
+
+/** Keeps the app from starting while a restore exchanges the files of a volume, and if that is cut off. @returns false if it is unfilled already */
+export async function recordExchange({ client }: Session, app: DeployedApp, source: string): Promise<boolean> {
+  const [volume] = volumesNamed(app, source);
+  const now = withEntries(app, (await readRecord(client, app))?.Volumes ?? []);
+  if (volume === undefined || isUnfilled(now, source)) return false;
+  const entries = [randomUUID(), volume.ID].map((ID) => ({
+    Name: keyOf(source),
+    Source: source,
+    ID,
+    NodeID: volume.NodeID,
+  }));
+  await updateRecord(client, app, {
+    Volumes: [...entries, ...now.record.Volumes.filter(({ Source }) => Source !== source)],
+  });
+  return true;
+}
 
 /** Lets the app start on a volume that has been restored. @returns the names of those that are still unfilled */
 export async function recordFilled({ client }: Session, app: DeployedApp, source: string): Promise<readonly string[]> {

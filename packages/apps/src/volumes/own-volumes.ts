@@ -1,5 +1,6 @@
 // Whether the volumes that an app would start on are those that hold its data.
 import { shellWord } from '@steppe/command-line';
+import { isHalfRestored } from '@steppe/domain/apps/internal';
 import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
@@ -50,8 +51,13 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
       cause: `the volume ${source} is not offered by its node ${node}`,
       remedy: `If the log of that node says that its directory is missing, put that back if you can. Otherwise run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
     };
-  if (isUnfilled(app, source) && recorded?.ID !== volume.ID && volume.PluginID !== '')
-    return { kind: 'replaced', cause: `the restore of the volume ${source} is unfinished`, remedy: anew };
+  const ids = app.record.Volumes.filter(({ Source }) => Source === source).map(({ ID }) => ID);
+  if (isHalfRestored(ids, { id: volume.ID, pluginId: volume.PluginID }))
+    return {
+      kind: 'replaced',
+      cause: `the restore of the volume ${source} is unfinished`,
+      remedy: `Repeat it with \`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\`; -backup=latest takes the place of the file. To start with whatever the volume holds, run ${deployAnew}.`,
+    };
   // Whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
   return {
@@ -61,7 +67,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   };
 }
 
-/** Whether a restore has begun to replace a lost volume, and has not filled the new one. */
+/** Whether a restore has begun to replace a volume or its files, and has not finished. */
 export const isUnfilled = ({ record }: AppState, source: string): boolean =>
   record.Volumes.filter(({ Source }) => Source === source).length > 1;
 

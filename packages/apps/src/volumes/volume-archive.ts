@@ -6,13 +6,14 @@ import { hasEnded } from '../apply/batch-allocation.js';
 import { withOneOff, type OneOff } from '../apply/one-off-command.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
+import { UNCHANGED } from '../helper/volume-files.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
 import type { VolumeMount } from '../record/app-spec.js';
 import type { DeployedApp } from '../record/app-state.js';
 import { listAppAllocations } from '../status/app-allocations.js';
 import { acceptVolume } from '../status/backup-record.js';
 import { readLabel, type Chunks } from './archive-label.js';
-import { despiteUnfilled, recordFilled, replaceLostVolumes } from './lost-volumes.js';
+import { despiteUnfilled, recordExchange, recordFilled, replaceLostVolumes } from './lost-volumes.js';
 import { keyOf } from './volume-names.js';
 
 export const MEMORY_MB = 128;
@@ -47,9 +48,23 @@ export async function restoreVolume(
   const args = ['restore', destination, ...(replaces ? ['replace'] : []), ...(label === undefined ? [] : ['saved'])];
   const target = allowsNew ? await replaceLostVolumes(session, app) : app;
   await withOneOff(session, despiteUnfilled(target), MEMORY_MB, async (oneOff) => {
-    // Somebody may start the app during a long transfer.
-    const input = beforeLast(chunks, () => requireUnused(session, app, oneOff.allocation.ID));
-    for await (const _ of runHelper(session, oneOff, args, input));
+    let recording: Promise<boolean> | undefined;
+    let isOver = false;
+    // The files are exchanged only after the last chunk. Somebody may have started the app during a long transfer.
+    const input = beforeLast(chunks, async () => {
+      if (isOver) return;
+      await (recording = recordExchange(session, target, source));
+      await requireUnused(session, app, oneOff.allocation.ID);
+    });
+    let output = '';
+    try {
+      for await (const chunk of runHelper(session, oneOff, args, input)) output += Buffer.from(chunk).toString();
+    } catch (error) {
+      isOver = true;
+      const isRecorded = await recording?.catch(() => false);
+      if (isRecorded === true && output.includes(UNCHANGED)) await recordFilled(session, target, source);
+      throw error;
+    }
   });
   const unfilled = await recordFilled(session, target, source);
   await acceptVolume(session.client, app.name, name);

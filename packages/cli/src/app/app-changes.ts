@@ -9,12 +9,15 @@ export const appRevert = defineCommand({
   flags: {
     ...CHANGE_FLAGS,
     'keep-values': { kind: 'bool', usage: 'return only to the code, and keep the present values and counts' },
-    yes: { kind: 'bool', usage: 'do not ask before values change' },
+    yes: { kind: 'bool', usage: 'bring back the values of that release too, without asking' },
   },
   takes: '[<version or tag>]',
-  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. In a terminal, it asks before it changes values. It runs no pre-deploy step, and undoes no migration.',
+  help: 'Returns the processes and cron tasks of an app to the code and values of an earlier release: by default the last one that was deployed and not taken back, with the present counts. Repeating it only finishes that revert. A named version brings its own counts. If values would change, it asks in a terminal, and otherwise needs -keep-values or -yes. It runs no pre-deploy step, and undoes no migration.',
   run: ({ flags, args: [to], io }) =>
-    changeApp({ kind: 'revert', to, keepValues: flags['keep-values'] }, { flags, io }),
+    changeApp(
+      { kind: 'revert', to, keepValues: flags['keep-values'] ?? (flags.yes === true ? false : undefined) },
+      { flags, io },
+    ),
 });
 
 export const appScale = defineCommand({

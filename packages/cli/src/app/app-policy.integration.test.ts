@@ -24,7 +24,15 @@ test('the credential of an app has exactly these rights, which suffice for its c
   expect(token).toMatchObject({ Type: 'client', Policies: ['deploy-team-shop-4'] });
 
   shop.environment['NOMAD_TOKEN'] = token.SecretID;
-  for (const line of ['deploy', 'app env set A=2', 'app revert', 'app scale 2', 'app stop', 'app start', 'app status'])
+  for (const line of [
+    'deploy',
+    'app env set A=2',
+    'app revert -yes',
+    'app scale 2',
+    'app stop',
+    'app start',
+    'app status',
+  ])
     await shop.succeed(line);
   for (const line of ['deploy -namespace=default', 'app env set -name=blog A=1', 'app destroy -yes -volumes'])
     expect(await shop.run(line)).toMatchObject({ code: 1, changes: [] });

@@ -15,7 +15,7 @@ async function withHistory(settings: object, ...courses: readonly Shop['node']['
 
 /** Reverts. @returns the value that the app has then */
 async function revert(shop: Shop, to = ''): Promise<string | undefined> {
-  expect((await shop.succeed(`app revert ${to}`)).changes).toEqual(['release shop']);
+  expect((await shop.succeed(`app revert -yes ${to}`)).changes).toEqual(['release shop']);
   return (await shop.values())['KEY'];
 }
 
@@ -72,7 +72,7 @@ test('releases that never served are skipped, and only a named version brings it
 
 test('an app with only cron tasks goes back, although no version is stable', async () => {
   const shop = await withHistory({ ...CRON, web: false }, 'healthy', 'healthy');
-  expect((await shop.succeed('app revert')).changes).toEqual(['release shop']);
+  expect((await shop.succeed('app revert -yes')).changes).toEqual(['release shop']);
   expect(await shop.values('shop/cron-sums')).toEqual({ KEY: '1' });
   expect((await shop.succeed('app revert')).changes).toEqual([]);
 });
@@ -88,11 +88,11 @@ test('what cannot be reverted to is refused, and a failed rollout is a failure',
     expect(await shop.run(`app revert ${to}`)).toMatchObject(refusal(text));
   await shop.succeed('app env unset KEY');
   shop.before('PUT /v1/steppe/app/shop/releases', () => shop.touch());
-  expect(await shop.run('app revert 0')).toMatchObject(refusal('has changed since this command started'));
+  expect(await shop.run('app revert -yes 0')).toMatchObject(refusal('has changed since this command started'));
   shop.node.rollout = 'failing';
-  expect(await shop.run('app revert 0')).toMatchObject(refusal('version 3 failed', ['release shop']));
+  expect(await shop.run('app revert -yes 0')).toMatchObject(refusal('version 3 failed', ['release shop']));
   await shop.putVariable(VALUES);
-  expect(await shop.run('app revert 0')).toMatchObject(refusal('has lost the stored KEY'));
+  expect(await shop.run('app revert -yes 0')).toMatchObject(refusal('has lost the stored KEY'));
 });
 
 test('a version that is no app is left to `job revert`', async () => {

@@ -25,11 +25,13 @@ async function change(shop: Shop, wanted: Change): Promise<void> {
 }
 
 /** A colleague deploys other code, and records any text as its commit. */
-async function deployAs(shop: Shop, commit: string, steppe: object = {}): Promise<void> {
+async function deployAs(shop: Shop, commit: string, steppe: object = {}, lineage?: object): Promise<void> {
   const files = { 'package.json': JSON.stringify({ name: 'shop', steppe }), 'server.js': `// ${crypto.randomUUID()}` };
   const app = await readApp(shop.api, 'shop');
   const build = await buildApp(shop.api, app, { directory: writeFiles(createTempDirectory(), files) });
-  await applyPlan(shop.api, planChange(app, { kind: 'code', build: { ...build, commit } }), { detach: true });
+  await applyPlan(shop.api, planChange(app, { kind: 'code', build: { ...build, ...{ commit, lineage } } }), {
+    detach: true,
+  });
   await shop.server.settle();
 }
 
@@ -76,14 +78,14 @@ test('-keep-values gives the last other code the present values and counts, in e
   expect([codeOf(shop), await shop.values()]).toEqual([good, { KEY: 'rotated' }]);
   shop.node.rollout = 'failing';
   await shop.run('deploy');
-  expect((await shop.succeed('app revert -dry-run')).out).toContain('to version 0.');
+  expect((await shop.succeed('app revert -yes -dry-run')).out).toContain('to version 0.');
   expect(await shop.run('app revert -keep-values')).toMatchObject(refusal('no earlier stable version with other code'));
 });
 
 test('-keep-values names the values that the old code has embedded or lacks', async () => {
   const shop = await Shop.create({}, VITE);
   await shop.write({ 'dist/index.html': '' }).succeed('deploy -skip-build -env-file=-', 'VITE_URL=1\nOLD=1');
-  await shop.write({ 'dist/index.html': '2' }).succeed('deploy -skip-build -env-file=-', 'VITE_URL=2');
+  await shop.write({ 'dist/index.html': '2' }).succeed('deploy -skip-build -replace-values -env-file=-', 'VITE_URL=2');
   expect((await shop.succeed('app revert -keep-values')).error).toMatch(/version 0 had OLD,[^]*embeds VITE_URL/);
 });
 
@@ -98,19 +100,62 @@ test('a revert names the values that it changes, and asks in a terminal', async 
   expect(await shop.values()).toEqual({ KEY: 'rotated' });
   expect(await answer('y\n', '1')).toMatchObject({ code: 0 });
   expect(await answer('', '0')).toMatchObject({ code: 0, error: '' });
-  const { out, error } = await shop.succeed('app revert 2');
+  const { out, error } = await shop.succeed('app revert -yes 2');
   expect(error).toMatch(/changes to KEY .* -keep-values/);
   expect(out + error).not.toMatch(/sesame|rotated|y\/N/);
   expect(await answer('', '-yes', '0')).toMatchObject({ code: 0, out: expect.not.stringContaining('[y/N]') });
   expect(await shop.values()).toEqual({ KEY: 'sesame' });
 });
 
-test('a failed deployment names the values of others that its revert undoes', async () => {
+test('no route reverts values unless its caller has chosen that', async () => {
   const shop = await Shop.deployed();
+  const first = shop.job();
+  await spoil(shop);
+  for (const line of ['app revert', 'app revert 0', 'app revert -dry-run 0'])
+    expect(await shop.run(line)).toMatchObject(refusal('Choose -keep-values to return only to the code, or -yes'));
+  await expect(change(shop, { kind: 'revert', to: 0 })).rejects.toMatchObject({ code: 'APP_REFUSED' });
+  expect(await shop.run('job revert -detach shop 0')).toMatchObject(
+    refusal('stored KEY. `steppe job revert -revert-values`'),
+  );
+  const { JobModifyIndex } = shop.job();
+  const release = { Job: first, Kind: 'revert', RevertOf: 0, CronJobs: [], Spec: null, JobModifyIndex } as const;
+  await expect(shop.api.put('/v1/steppe/app/{name}/releases', { name: 'shop' }, release)).rejects.toThrow(
+    '"RevertValues": true',
+  );
+  expect(await shop.values()).toEqual({ KEY: 'rotated' });
+  await shop.succeed('job revert -detach -revert-values shop 0');
+  expect(await shop.values()).toEqual({ KEY: 'sesame' });
+  await shop.succeed('job revert -detach shop 1');
+});
+
+test('a rollback undoes the values of the failed release, but not those that it has only carried', async () => {
+  const shop = await Shop.deployed();
+  shop.node.rollout = 'failing';
+  await shop.run('app env set KEY=wrong');
+  expect(await shop.values()).toEqual({ KEY: 'sesame' });
   shop.node.rollout = 'starting';
   await shop.succeed('app env set -detach KEY=rotated');
   shop.write({ 'server.js': '// bad' }).node.rollout = 'failing';
-  expect((await shop.run('deploy')).error).toContain('also undoes the earlier changes to KEY');
+  expect((await shop.run('deploy')).error).toContain('that would undo the earlier changes to KEY');
+  expect(await shop.values()).toEqual({ KEY: 'rotated' });
+});
+
+test('a file removes no value without -replace-values, and names those that it no longer has', async () => {
+  const shop = await Shop.deployed();
+  await shop.succeed('app env set OWN=1');
+  expect((await shop.succeed('deploy -env-file=-', 'NEW=1')).error).toContain('the app keeps KEY, which the file');
+  expect(await shop.values()).toEqual({ KEY: 'sesame', OWN: '1', NEW: '1' });
+  expect(await shop.run('deploy -replace-values')).toMatchObject(refusal('-replace-values needs -env-file'));
+  await shop.succeed('deploy -replace-values -env-file=-', 'NEW=1');
+  expect(await shop.values()).toEqual({ NEW: '1' });
+});
+
+test('a file may go back on its own value, but not on that of `app env set`', async () => {
+  const shop = await Shop.deployed();
+  for (const input of ['KEY=other', 'KEY=sesame']) await shop.succeed('deploy -env-file=-', input);
+  await shop.succeed('app env set KEY=rotated');
+  expect(await shop.run('deploy -env-file=-', 'KEY=sesame')).toMatchObject(refusal('an earlier value of KEY'));
+  await shop.succeed('deploy -env-file=-', 'KEY=newest');
 });
 
 test('a deployment names the commit that it replaces, unless its own includes that', async () => {
@@ -118,22 +163,58 @@ test('a deployment names the commit that it replaces, unless its own includes th
   const { older, own, newer, sibling } = withCommits(shop);
   const over = async (commit: string) => {
     await deployAs(shop, commit);
-    const { error } = await shop.succeed('deploy -dry-run');
+    const { error } = await shop.succeed('deploy -dry-run -allow-older');
     return error.split('\n').find((line) => line.includes('commit'));
   };
+  expect(await over('a'.repeat(40))).toMatch(/^Warning.*aaaaaaaa, which this repository lacks/);
   for (const commit of [older, own, '', '--output=file']) expect(await over(commit)).toBeUndefined();
   expect(await over(`${newer}+changes`)).toMatch(
     `Warning: this replaces the commit ${newer.slice(0, 8)}+changes, which is newer`,
   );
   expect(await over(`${own}+changes`)).toMatch(/^Warning.*uncommitted changes/);
   expect(await over(sibling)).toMatch(/^Warning.*not in the history/);
-  expect(await over('a'.repeat(40))).toMatch(/^Warning.*aaaaaaaa, which this repository lacks/);
   shop.write({ '.git/shallow': `${own}\n` });
   expect(await over(older)).toBeUndefined();
   expect(await over('a'.repeat(40))).toMatch(/^The app has .*cannot be compared/);
   rmSync(`${shop.directory}/.git`, { recursive: true });
   shop.environment['GITHUB_SHA'] = own;
-  expect(await over(newer)).toMatch(/^The app has .*cannot be compared/);
+  expect(await over('a'.repeat(40))).toMatch(/^The app has .*cannot be compared/);
+});
+
+test('an older commit is refused before its build, unless the caller means it', async () => {
+  const shop = await Shop.create({ build: 'false' });
+  const { newer } = withCommits(shop);
+  await deployAs(shop, newer);
+  expect(await shop.write({ 'server.js': '// changed' }).run('deploy')).toMatchObject(refusal('with -allow-older'));
+  await expect(buildApp(shop.api, await readApp(shop.api, 'shop'), { directory: shop.directory })).rejects.toThrow(
+    '"allowOlder"',
+  );
+  await shop.succeed('deploy -skip-build -allow-older');
+  await shop.succeed('deploy -skip-build');
+});
+
+test('a repository that lacks the commit of the app goes by what its release has recorded', async () => {
+  const shop = await Shop.create();
+  const { older, own } = withCommits(shop);
+  await shop.succeed('deploy');
+  const lineage = (await shop.record()).Releases[0]?.Spec?.['lineage'] as { time: number };
+  expect(lineage).toEqual({ time: expect.closeTo(Date.now() / 1_000, -4), ancestors: [older.slice(0, 12)] });
+  const { time } = lineage;
+  const codeOver = async (letter: string, recorded?: object) => {
+    await deployAs(shop, letter.repeat(40), {}, recorded);
+    return (await shop.run('deploy -dry-run')).code;
+  };
+  // The last of these has been rebased into the own commit.
+  const rows = [{ time: time - 1, ancestors: [own.slice(0, 12)] }, { time: time + 1 }, { time: time - 1 }];
+  for (const isShallow of [false, true]) {
+    if (isShallow) shop.write({ '.git/shallow': `${own}\n` });
+    for (const [at, row] of rows.entries()) expect(await codeOver('a', { ancestors: [], ...row })).toBe(at < 2 ? 1 : 0);
+  }
+  // Without Git, only the order of the releases tells that a pipeline is repeated.
+  rmSync(`${shop.directory}/.git`, { recursive: true });
+  expect(await codeOver('b')).toBe(0);
+  shop.environment['GITHUB_SHA'] = own;
+  expect(await codeOver('b')).toBe(1);
 });
 
 test('a deployment that loses a race keeps what the winner has changed, and builds once', async () => {
@@ -181,7 +262,7 @@ test('a deployment that loses a race is refused if it would undo the winner', as
   const races: readonly (readonly [string, () => Promise<unknown>, string])[] = [
     ['', () => deployAs(shop, newer), `the commit ${newer.slice(0, 8)}, which is newer`],
     ['', () => deployAs(shop, sibling), 'not in the history'],
-    ['', () => change(shop, { kind: 'revert' }), 'has reverted it'],
+    ['', () => change(shop, { kind: 'revert', keepValues: false }), 'has reverted it'],
     ['-env-file=-', set('KEY'), 'has changed KEY, which this deployment would undo'],
     ['', set('USED'), 'the build lacks the change to USED'],
     ['-count=1', () => change(shop, { kind: 'scale', counts: { web: 2 } }), 'has scaled web to 2'],
@@ -191,7 +272,7 @@ test('a deployment that loses a race is refused if it would undo the winner', as
   ];
   for (const [flags, win, text] of races) {
     shop.before(SUBMIT, win);
-    expect(await shop.run(`deploy ${flags}`, 'KEY=sesame')).toMatchObject(refusal(text));
+    expect(await shop.run(`deploy -allow-older ${flags}`, 'KEY=sesame')).toMatchObject(refusal(text));
   }
 });
 

@@ -18,7 +18,7 @@ export const CHANGE_FLAGS = {
 } as const satisfies FlagTable;
 
 interface Context {
-  readonly flags: FlagValues<typeof CHANGE_FLAGS> & { readonly yes?: boolean | undefined };
+  readonly flags: FlagValues<typeof CHANGE_FLAGS>;
   readonly io: CliIo;
 }
 
@@ -29,8 +29,10 @@ export async function changeApp(change: ChangeOf<never>, { flags, io }: Context)
 }
 
 /** Prints a plan, applies it, and prints the outcome. @returns the exit code */
-export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: Context): Promise<number> {
-  const { app, action, remark, question } = plan;
+export async function runPlan(client: ApiClient, planned: FullPlan, { flags, io }: Context): Promise<number> {
+  const asks = planned.unchosen !== undefined && io.isTerminal && io.isInputTerminal === true;
+  const plan = asks ? { ...planned, unchosen: undefined } : planned;
+  const { app, action, remark } = plan;
   const { detach = false, verbose = false } = flags;
   if (remark !== undefined && action.type === 'release') io.writeOut(`${remark}\n`);
   const printPlan = ({ changes, warnings }: Plan): void => {
@@ -47,8 +49,7 @@ export async function runPlan(client: ApiClient, plan: FullPlan, { flags, io }: 
     io.writeOut('This was a dry run, which has written nothing to the cluster.\n');
     return 0;
   }
-  const mayAsk = flags.yes !== true && io.isTerminal && io.isInputTerminal === true;
-  if (question !== undefined && mayAsk && !(await confirm(io, question))) return 1;
+  if (asks && !(await confirm(io, 'Revert these values too?'))) return 1;
   const interrupt = new AbortController();
   let stopListening: (() => void) | undefined;
   let isSubmitted = false;

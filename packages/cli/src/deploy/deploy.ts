@@ -24,6 +24,8 @@ const FLAGS = {
   ...CHANGE_FLAGS,
   ...SETTING_FLAGS,
   'env-file': { kind: 'string', value: 'file', usage: 'file of NAME=value lines to store for the environment, or -' },
+  'replace-values': { kind: 'bool', usage: 'remove the stored values that -env-file lacks' },
+  'allow-older': { kind: 'bool', usage: 'deploy a commit that is older than that of the app' },
   'skip-build': { kind: 'bool', usage: 'do not run build scripts' },
   'new-volumes': { kind: 'bool', usage: 'start on empty volumes in place of those that the app has lost' },
   force: { kind: 'bool', usage: 'replace a job that this command did not create, or not for this -target' },
@@ -36,7 +38,7 @@ export const deploy = defineCommand({
   help: 'Builds the Node.js project in a directory, by default the current one, uploads it with its production dependencies, and runs it as a service that listens on PORT. Flags override the settings under "steppe" in package.json. Settings and the stored environment carry over to later deployments. Exit code 1 if the deployment has failed.',
   run: async ({ flags, args: [directory = '.'], io }) => {
     const { output = false, force = false, verbose = false, 'env-file': file } = flags;
-    const idle = (['detach', 'verbose', 'force', 'dry-run', 'new-volumes'] as const).find(
+    const idle = (['detach', 'verbose', 'force', 'dry-run', 'new-volumes', 'allow-older'] as const).find(
       (flag) => flags[flag] === true,
     );
     if (output && idle !== undefined) throw new UsageError(`-${idle} cannot be used with -output`);
@@ -47,6 +49,8 @@ export const deploy = defineCommand({
       project,
       values: file === undefined ? undefined : await readEnvFile(file, io, report),
       valuesFile: file === '-' ? undefined : file,
+      replacesValues: flags['replace-values'],
+      allowsOlder: flags['allow-older'],
       environment: io.environment,
       skipsBuild: flags['skip-build'],
       force,

@@ -72,7 +72,7 @@ describe('the values of a build', () => {
     await shop.succeed('deploy');
     delete shop.intercept[`GET /v1/var/${VALUES}`];
     await expectRefusal(shop, 'no longer get URL.');
-    await shop.succeed('deploy -env-file=-', 'NEW=1');
+    await shop.succeed('deploy -replace-values -env-file=-', 'NEW=1');
   });
 
   test.each([

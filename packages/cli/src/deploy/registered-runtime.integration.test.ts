@@ -21,7 +21,7 @@ test.each([
     Object.assign(group, { Volumes: { [label]: { ...group.Volumes?.[DATA], Name: label, ...changes } } });
     Object.assign(task.VolumeMounts?.[0] ?? {}, { Volume: label });
   });
-  for (const line of ['app env set A=1', 'app revert -detach 1', 'app run ls']) {
+  for (const line of ['app env set A=1', 'app revert -yes -detach 1', 'app run ls']) {
     const { error, requests } = await shop.run(line);
     const sent = requests.findLast(({ method, path }) => method === 'PUT' && /\/(?:jobs|releases)$/.test(path));
     const { Job, CronJobs = [Job] } = (sent?.body ?? {}) as { Job: object; CronJobs?: readonly object[] };

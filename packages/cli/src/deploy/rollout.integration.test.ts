@@ -162,14 +162,17 @@ test('the domain of another app is refused before anything is written, until tha
   expect(await shop.run('app revert -name=blog')).toMatchObject(refusal('belongs to the app "shop"'));
 });
 
-test('a file replaces all values, an empty one removes them, and lost ones stop a deployment', async () => {
+test('with -replace-values, a file replaces all values, an empty one removes them, and lost ones stop a deployment', async () => {
   const shop = await Shop.deployed();
-  const { error } = await shop.write({ '.env': 'B=1' }).succeed('deploy -env-file=-', 'A=localhost\nPORT=1');
+  const { error } = await shop
+    .write({ '.env': 'B=1' })
+    .succeed('deploy -replace-values -env-file=-', 'A=localhost\nPORT=1');
   expect(error).toMatch(/PORT is ignored[^]*localhost in A[^]*will not have B of .env[^]*loses KEY,/);
   expect(await shop.values()).toEqual({ A: 'localhost' });
   await shop.api.delete('/v1/var/{path}', { path: VALUES });
-  expect(await shop.run('deploy')).toMatchObject(refusal('has lost the stored A'));
-  expect((await shop.succeed('deploy -env-file=-')).changes).toEqual(['release shop']);
+  for (const line of ['deploy', 'deploy -env-file=-'])
+    expect(await shop.run(line)).toMatchObject(refusal('has lost the stored A'));
+  expect((await shop.succeed('deploy -replace-values -env-file=-')).changes).toEqual(['release shop']);
   expect(await shop.values()).toEqual({});
 });
 

@@ -12,6 +12,18 @@ async function expectAllRefuse(shop: Shop, text: string, lines = STARTING): Prom
   for (const line of lines) expect({ line, ...(await shop.run(line)) }).toMatchObject({ line, ...refusal(text) });
 }
 
+async function expectServersRefuse(shop: Shop): Promise<void> {
+  const [id, text] = ['shop', `the restore of the volume ${DATA} is unfinished`];
+  for (const line of ['job start -detach shop', 'job revert -detach shop 0'])
+    expect(await shop.run(line)).toMatchObject(refusal(text));
+  for (const request of [
+    () => shop.api.put('/v1/steppe/app/{name}/start', { name: id }),
+    () => shop.api.put('/v1/job/{id}/scale', { id }, { Target: { Group: 'web' }, Count: 2 }),
+    () => shop.edit((job) => Object.assign(job, { ID: 'other', Meta: null, Stop: false })),
+  ])
+    await expect(request()).rejects.toThrow(text);
+}
+
 test('a new volume is private and joins the others, and a removed one keeps its data', async () => {
   const shop = await Shop.create({ volumes: { data: '/data', home: '~', files: './files/' } });
   const other = await shop.server.addNode();
@@ -117,7 +129,26 @@ test('a restore replaces only the volume of a removed node, and nothing starts b
   // Every command in a task of this fixture fails.
   expect(await shop.run(restore)).toMatchObject({ code: 1, changes: expect.arrayContaining([`create ${DATA}`]) });
   await expectAllRefuse(shop, 'is unfinished', [...STARTING, 'app volume save data new.tar.gz']);
+  await expectServersRefuse(shop);
   expect((await shop.run(restore)).error).toContain('has ended with the code 3');
+});
+
+test('a restore that is cut off after its last byte keeps the app from starting, until somebody accepts the files', async () => {
+  const shop = await Shop.deployed(WITH_VOLUME);
+  writeFiles(shop.directory, { 'data.tar.gz': gzipSync(Buffer.alloc(1_024)) });
+  const restore = 'app volume restore -replace -foreign data data.tar.gz';
+  await shop.succeed('app stop');
+  shop.node.batch = 'running';
+  shop.outputAfterInput = 'steppe-volume-unchanged';
+  expect((await shop.run(restore)).code).toBe(1);
+  expect((await shop.record()).Volumes).toHaveLength(1);
+  shop.outputAfterInput = '';
+  expect((await shop.run(restore)).code).toBe(1);
+  await expectAllRefuse(shop, 'is unfinished');
+  await expectServersRefuse(shop);
+  await shop.api.put('/v1/job/{id}/scale', { id: 'shop' }, { Target: { Group: 'web' }, Count: 0 });
+  await shop.succeed('deploy -new-volumes');
+  await shop.succeed('app start');
 });
 
 test('another volume of the same name is not taken for the recorded one', async () => {

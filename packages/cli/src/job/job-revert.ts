@@ -1,4 +1,4 @@
-import type { ApiClient, JobRegisterResponse } from '@steppe/api';
+import type { ApiClient } from '@steppe/api';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -9,7 +9,11 @@ import { printWarnings } from './job-warnings.js';
 import { lastStableVersion } from './revert-target.js';
 
 export const jobRevert = defineCommand({
-  flags: { ...CLIENT_FLAGS, ...MONITOR_FLAGS },
+  flags: {
+    ...CLIENT_FLAGS,
+    ...MONITOR_FLAGS,
+    'revert-values': { kind: 'bool', usage: 'allow the revert to change values that `steppe deploy` has stored' },
+  },
   takes: '<job> [<version or tag>]',
   help: 'Reverts a job to an earlier version, by default to the last stable one that differs from the current one. An integer selects a version; anything else selects a tag.',
   run: async ({ flags, args, io }) => {
@@ -17,27 +21,23 @@ export const jobRevert = defineCommand({
     if (id === undefined) throw new UsageError('This command takes one or two arguments: <job> [<version or tag>]');
     const client = createCommandClient({ flags, io });
     const job = await findJob(client, id);
-    const written = await revertJob(client, job, wanted, io);
+    const choice = flags['revert-values'] === true ? { RevertValues: true } : {};
+    const written = await (wanted === undefined
+      ? revertToStable(client, job, choice, io)
+      : revertTo(client, job, choice, wanted));
+    printWarnings(written, io);
     return reportEvaluation(client, written, { flags, io, namespace: job.namespace, isDeploying: true });
   },
 });
 
-/** @param wanted - a version or a tag; default: the last stable version */
-async function revertJob(
-  client: ApiClient,
-  job: JobKey,
-  wanted: string | undefined,
-  io: CliIo,
-): Promise<JobRegisterResponse> {
-  const written = await (wanted === undefined ? revertToStable(client, job, io) : revertTo(client, job, wanted));
-  printWarnings(written, io);
-  return written;
+interface Choice {
+  readonly RevertValues?: boolean;
 }
 
-async function revertToStable(client: ApiClient, job: JobKey, io: CliIo) {
+async function revertToStable(client: ApiClient, job: JobKey, choice: Choice, io: CliIo) {
   const { version, currentVersion, explanation } = lastStableVersion(await jobVersions(client, job));
   // The choice is only right for this history, which a colleague or an auto-revert may extend at any time.
-  const request = { JobID: job.id, JobVersion: version, EnforcePriorVersion: currentVersion };
+  const request = { JobID: job.id, JobVersion: version, EnforcePriorVersion: currentVersion, ...choice };
   const written = await withErrorPrefix(`Error reverting from version ${currentVersion} to ${version}: `, () =>
     client.put('/v1/job/{id}/revert', job, request),
   );
@@ -45,10 +45,10 @@ async function revertToStable(client: ApiClient, job: JobKey, io: CliIo) {
   return written;
 }
 
-async function revertTo(client: ApiClient, job: JobKey, wanted: string) {
+async function revertTo(client: ApiClient, job: JobKey, choice: Choice, wanted: string) {
   const version = /^\d+$/.test(wanted) ? Number(wanted) : await findVersionWithTag(client, job, wanted);
   return withErrorPrefix('Error retrieving job versions: ', () =>
-    client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version }),
+    client.put('/v1/job/{id}/revert', job, { JobID: job.id, JobVersion: version, ...choice }),
   );
 }
 

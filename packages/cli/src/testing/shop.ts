@@ -71,6 +71,8 @@ function startServer(): Promise<MemoryServer> {
 export class Shop {
   /** The words of the last command that has run in a task. */
   lastCommand: readonly string[] = [];
+  /** With this, such a command reads all its input, and prints only this. */
+  outputAfterInput: string | undefined;
   readonly directory = createTempDirectory();
   readonly environment: Record<string, string | undefined>;
   /** By method and path, such as `GET /v1/jobs`, or `*` for all others. */
@@ -101,9 +103,11 @@ export class Shop {
     const verifyClient = (): boolean => shop.node.allowsExec;
     new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) => {
       shop.lastCommand = JSON.parse(new URL(url, front.url).searchParams.get('command') ?? '[]');
-      socket.send(
-        JSON.stringify({ stdout: { data: btoa(decodeURIComponent(url)) }, exited: true, result: { exit_code: 3 } }),
-      );
+      const exit = (text: string): void =>
+        socket.send(JSON.stringify({ stdout: { data: btoa(text) }, exited: true, result: { exit_code: 3 } }));
+      const { outputAfterInput: output } = shop;
+      if (output === undefined) exit(decodeURIComponent(url));
+      else socket.on('message', (data: Buffer) => void (data.includes('"close"') && exit(output)));
     });
     return shop.write({ 'server.js': '' }).configure(settings, manifest);
   }

@@ -23,6 +23,9 @@ async function readHeaders(upload: Upload) {
   return entries.map(({ header }) => header);
 }
 
+const readFileNames = async (upload: Upload) =>
+  (await readHeaders(upload)).filter(({ type }) => type === 'file').map(({ name }) => name);
+
 test('the digest depends on the executable bit, but not on the place, order, times or umask', async () => {
   const large = 'x'.repeat(1_500_000);
   const { upload } = await pack(create({ a: '1', 'b/c': large }));
@@ -53,26 +56,54 @@ test('a file that vanishes fails the stream', async () => {
 test.each([
   ['./missing', 'no such file or directory'],
   ['./${attr.cpu.arch}', 'cannot use the variables of a node'],
-  ['./empty/.env', 'never uploaded'],
+  ['./empty/.env', 'add the line !.env to .steppeignore'],
+  ['./.aws/credentials', 'add the line !credentials to .steppeignore'],
   ['./disguised', 'never uploaded'],
   ['./empty', 'has no files'],
   ['./linked', 'outside of the upload'],
   ['.', 'has mode = "file"'],
 ])('the source %s is refused', async (source, problem) => {
-  const files = { 'empty/.env': '', '.git/config': '', disguised: '-> .git/config', 'linked/up': '-> ..' };
+  const files = {
+    'empty/.env': '',
+    '.aws/credentials': '',
+    '.git/config': '',
+    disguised: '-> .git/config',
+    'linked/up': '-> ..',
+  };
   await expect(pack(create(files), source, source === '.')).rejects.toThrow(problem);
 });
 
-test('keys and exported tokens are packed with a warning', async () => {
+test('keys, exported tokens and databases are left out and named', async () => {
   const files = {
     id_rsa: '-----BEGIN OPENSSH PRIVATE KEY-----',
     'ann.json': `{"token": "${'0'.repeat(36)}"}`,
+    'shop.db': 'SQLite format 3\0',
     'ca.pem': '-----BEGIN CERTIFICATE-----',
     'tls.key': '-----BEGIN PRIVATE KEY-----'.padEnd(16_384),
     'parser.js': '-----BEGIN PRIVATE KEY-----',
     ...Object.fromEntries(['.kube/config', '.pgpass', '.ssh/id_a'].map((name) => [name, ''])),
   };
-  expect((await pack(create(files))).notes).toContain(
-    'a key or token is in .kube/config, .pgpass, .ssh/id_a, ann.json, id_rsa, tls.key\n',
+  const { upload, notes } = await pack(create(files));
+  expect(await readFileNames(upload)).toEqual(['ca.pem', 'parser.js']);
+  expect(notes).toContain(
+    '.kube/config, .pgpass, .ssh/id_a, ann.json, id_rsa, tls.key. To ship a file, add the line !PATH',
   );
+  expect(notes).toContain('the database of this machine: shop.db.');
+});
+
+test('an ignore file in the source or beside the job asks for a file, and installed packages stay', async () => {
+  const directory = create({
+    '.steppeignore': '!app/.pgpass\napp',
+    'app/.steppeignore': '!.netrc\ntests/',
+    'shop.db': 'SQLite format 3\0',
+    ...Object.fromEntries(
+      ['.pgpass', '.netrc', '.pypirc', 'tests/a', 'node_modules/a/b'].map((name) => [`app/${name}`, '']),
+    ),
+    '.steppe-release/app/.pypirc': '',
+  });
+  const { upload, notes } = await pack(directory, './app');
+  expect(await readFileNames(upload)).toEqual(['.netrc', '.pgpass', '.steppeignore', 'node_modules/a/b']);
+  expect(notes).toContain('leaving out tests');
+  expect(await readFileNames((await pack(directory, './.steppe-release/app')).upload)).toEqual(['.pypirc']);
+  for (const source of ['./app/.netrc', './shop.db']) expect((await pack(directory, source)).notes).toMatch(/^Reading/);
 });

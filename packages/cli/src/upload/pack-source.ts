@@ -1,17 +1,9 @@
+import { describeLocalData, listSource } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { fileProblem, oneLine } from '@steppe/values/internal';
 import { realpathSync, statSync } from 'node:fs';
-import { basename, dirname, resolve, sep } from 'node:path';
-import {
-  findCredentials,
-  hashFile,
-  hashTree,
-  isPrivateName,
-  listingText,
-  listTree,
-  refuseOutsideLinks,
-  type Upload,
-} from '#workstation';
+import { basename, resolve, sep } from 'node:path';
+import { hashFile, hashTree, isPrivateName, listingText, refuseOutsideLinks, type Upload } from '#workstation';
 import type { CliIo } from '../shared/cli-io.js';
 
 /** The settings of an artifact that affect how its source is packed. */
@@ -30,18 +22,24 @@ export async function packSource(
   const given = resolve(directory, source);
   try {
     const path = realpathSync(given);
-    if ([given, path].some((each) => isPrivateName(basename(each))) || path.split(sep).includes('.git'))
-      throw new Error('.git, .env files and registry credentials are never uploaded; keep secrets in variables');
     const stats = statSync(path);
+    if (path.split(sep).includes('.git') || (stats.isDirectory() && isPrivateName(basename(path))))
+      throw new Error('.git and private directories are never uploaded; keep secrets in variables');
+    if (!stats.isFile() && !stats.isDirectory()) throw new Error('it is neither a file nor a directory');
+    const listing = listSource(path, realpathSync(directory));
     if (stats.isFile()) {
-      const entries = [{ type: 'file', path, size: stats.size, isExecutable: false }] as const;
-      io.writeError(`Reading ${oneLine(path)}\n${findCredentials({ root: dirname(path), entries })}`);
+      // A job that names a database means it. One that names a key may come from a stranger.
+      if (listing.omitted.length > 0 || listing.localData.some(({ kind }) => kind === 'credentials'))
+        throw new Error(
+          `it seems to hold secrets, which belong in variables. To upload it anyway, add the line !${basename(path)} to .steppeignore beside it`,
+        );
+      io.writeError(`Reading ${oneLine(path)}\n`);
       return await hashFile(basename(given), path);
     }
-    if (!stats.isDirectory()) throw new Error('it is neither a file nor a directory');
     if (isFileMode) throw new Error('it is a directory, but the artifact has mode = "file"');
-    const listing = listTree(path);
-    io.writeError(listingText(path, listing) + findCredentials(listing));
+    io.writeError(listingText(path, listing));
+    for (const text of describeLocalData(listing.localData, path))
+      io.writeError(`${oneLine(`Warning: the upload ${text} in ${path}`)}\n`);
     if (listing.entries.every(({ type }) => type === 'directory')) throw new Error('the directory has no files');
     refuseOutsideLinks(listing.entries, [path]);
     // The name of a checkout must not change the job.

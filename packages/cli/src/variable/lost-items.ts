@@ -1,5 +1,5 @@
 import type { ApiClient, Job, Task } from '@steppe/api';
-import { splitStored, taskOf } from '@steppe/apps/internal';
+import { taskOf } from '@steppe/apps/internal';
 import {
   CRON_PREFIX,
   hasAppMark,
@@ -7,6 +7,7 @@ import {
   isAppService,
   marksOf,
   partId,
+  splitStored,
   variablePath,
 } from '@steppe/domain/apps/internal';
 

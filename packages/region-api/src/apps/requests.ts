@@ -1,4 +1,4 @@
-import { integer, list, optional, text, type JobKey } from '@steppe/domain';
+import { flag, integer, list, optional, text, type JobKey } from '@steppe/domain';
 import { textMap, wireSchema } from '@steppe/domain/internal';
 import { jsonBody, type ApiRequest } from '@steppe/http';
 import { decodedBody, fieldsByLowerCaseName, namespaceOf, RequestBody } from '@steppe/http/internal';
@@ -18,6 +18,7 @@ const RELEASE_WIRE = wireSchema({
   enforceIndex: integer('JobModifyIndex'),
   kind: text('Kind'),
   revertOf: optional(integer('RevertOf')),
+  revertsValues: flag('RevertValues'),
   commit: text('Commit'),
   claimedAuthor: text('Author'),
 });

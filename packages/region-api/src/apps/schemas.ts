@@ -78,7 +78,13 @@ export const UPDATE_REQUEST = objectOf({}, { InitialValues: INITIAL_VALUES, Volu
 
 export const RELEASE_REQUEST = objectOf(
   { CronJobs: listOf(accepted(JOB_WIRE)), Job: accepted(JOB_WIRE), JobModifyIndex: INTEGER, Kind: KIND, Spec: SPEC },
-  { Author: TEXT, Commit: TEXT, RevertOf: INTEGER, Submission: orNull(accepted(JOB_SUBMISSION_WIRE)) },
+  {
+    Author: TEXT,
+    Commit: TEXT,
+    RevertOf: INTEGER,
+    RevertValues: FLAG,
+    Submission: orNull(accepted(JOB_SUBMISSION_WIRE)),
+  },
 );
 
 const USE = objectOf({ Bytes: INTEGER, Domains: INTEGER, Routes: INTEGER });

@@ -22,6 +22,7 @@ export const REVERT_WIRE = wireSchema({
   jobId: text('JobID'),
   version: integer('JobVersion'),
   enforcePriorVersion: optional(integer('EnforcePriorVersion')),
+  revertsValues: flag('RevertValues'),
 });
 export const REVERT_REQUEST = accepted(REVERT_WIRE, called('JobRevertRequest'));
 

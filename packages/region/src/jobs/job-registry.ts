@@ -27,6 +27,7 @@ import { ALLOCATIONS } from '@steppe/state/internal';
 import { goQuote, isSteppeError } from '@steppe/values';
 import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from '../apps/handed-release.js';
 import { stoppedJobWarnings } from '../apps/record-write.js';
+import { requireSameValues } from '../apps/reverted-values.js';
 import { recordPurge } from '../apps/stop-cron-jobs.js';
 import { domainWarnings } from '../domains/domain-claims.js';
 import { tagWarnings } from '../domains/tag-warnings.js';
@@ -91,6 +92,8 @@ export interface RevertOptions extends JobAuthor {
   readonly version: number;
   /** The current version that the job must have. */
   readonly enforcePriorVersion?: number | undefined;
+  /** Whether it may change stored values. */
+  readonly revertsValues?: boolean;
 }
 
 /** Result of a write: the evaluation, if there is one, and the job's index. */
@@ -135,6 +138,8 @@ export class JobRegistry {
       requireIndex(existing, enforceIndex);
       const preserved = withPreserved(admitted, existing, options);
       const earlier = release?.revertOf === undefined ? undefined : requireVersion(tx, admitted, release.revertOf);
+      if (existing !== undefined && earlier !== undefined && release?.revertsValues !== true)
+        requireSameValues(existing, preserved, earlier.version);
       const operation = isTrueRevert(preserved, earlier, existing) ? 'revert' : 'register';
       const { job, warnings: ofRules } = requireAdmitted(reviewSubmission(review, tx, preserved, operation));
       if (release !== undefined) acceptRelease(tx, job, release, options);
@@ -277,6 +282,7 @@ export class JobRegistry {
       }
       if (version === existing.version) throw regionError('JOB_REVERT_REFUSED', "can't revert to current version");
       const earlier = requireVersion(tx, existing, version);
+      if (options.revertsValues !== true) requireSameValues(existing, earlier, version);
       const { job: valid } = admitJob(tx, { ...earlier, stop: false }, this.#settings);
       const { job, warnings } = requireAdmitted(review(tx, valid, 'revert'));
       const source = sourceOf(tx, earlier);

@@ -7,6 +7,7 @@ import { requireDomains } from '../domains/domain-claims.js';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';
+import { requireRestoredVolumes } from '../volumes/half-restored-volumes.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';
 import { hostNetworkProblems } from './host-network.js';
 import { hasNodePool } from './node-pools.js';
@@ -49,7 +50,9 @@ export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor):
   const refusal = rejectionReason(reader, job);
   if (refusal !== undefined) throw regionError('JOB_INVALID', refusal);
   requireUploads(reader, job);
-  if (author !== SERVER_AUTHOR) requireDomains(reader, job);
+  if (author === SERVER_AUTHOR) return;
+  requireDomains(reader, job);
+  requireRestoredVolumes(reader, job);
 }
 
 /** @throws JOB_REGISTRATION_REJECTED */

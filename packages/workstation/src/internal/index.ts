@@ -26,7 +26,7 @@ export {
   relativeName,
 } from '../uploads/file-tree.js';
 export type { FileTree, Listing, TreeEntry } from '../uploads/file-tree.js';
-export { findCredentials, holdsCredentials } from '../uploads/find-credentials.js';
+export { holdsCredentials } from '../uploads/find-credentials.js';
 export { forgetDigests, hashUnchangedTree } from '../uploads/known-digests.js';
 export { listingText } from '../uploads/listing-text.js';
 export { sendUploads } from '../uploads/send-uploads.js';

@@ -29,7 +29,7 @@ export interface Listing extends FileTree {
   readonly omitted: readonly string[];
 }
 
-/** Whether a file or directory is never uploaded, because it usually holds credentials. */
+/** Whether a file or directory is left out of uploads, because it usually holds credentials. */
 export const isPrivateName = (name: string): boolean =>
   /^\.(?:git|npmrc|yarnrc\.yml|envrc)$|^\.env[._-]|\.env$/i.test(name);
 

@@ -1,10 +1,8 @@
-import { oneLine } from '@steppe/values/internal';
 import { readFileSync } from 'node:fs';
 import { extname, sep } from 'node:path';
-import { relativeName, type FileTree, type TreeEntry } from './file-tree.js';
+import type { TreeEntry } from './file-tree.js';
 
 const MAX_BYTES = 16 * 1_024;
-const MAX_NAMES = 10;
 const EXTENSIONS: ReadonlySet<string> = new Set(['', '.pem', '.key', '.json']);
 /** A private key, the token of `steppe connection export`, or the secret of an OAuth client. */
 const CREDENTIAL =
@@ -20,10 +18,3 @@ export const holdsCredentials = (entry: TreeEntry): boolean =>
     (entry.size <= MAX_BYTES &&
       EXTENSIONS.has(extname(entry.path)) &&
       CREDENTIAL.test(readFileSync(entry.path, 'latin1'))));
-
-/** A warning about files that seem to hold credentials; empty without any. They are packed, because a task may need them. */
-export function findCredentials({ root, entries }: FileTree): string {
-  const names = entries.filter(holdsCredentials).map(({ path }) => relativeName(root, path));
-  if (names.length === 0) return '';
-  return `Warning: uploads are stored unencrypted, and a key or token is in ${oneLine(names.slice(0, MAX_NAMES).join(', '))}\n`;
-}

@@ -1,4 +1,5 @@
 import type { Job, JobVersionTag } from '@steppe/api';
+import { revertedValues } from '@steppe/api/internal';
 import { Tag, Undo2 } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
@@ -21,6 +22,8 @@ interface Props {
   readonly tag: JobVersionTag | null;
 }
 
+const envsOf = ({ TaskGroups }: Job) => (TaskGroups ?? []).flatMap(({ Tasks }) => Tasks ?? []).map(({ Env }) => Env);
+
 function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
   const { Version, SubmitTime, Stable, VersionTag: tag } = version;
   // A tagged version can be older than the newest page of deployments.
@@ -29,8 +32,28 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
   const hasFailed = (all.value ?? deployments.value)?.some(
     ({ JobVersion, Status }) => JobVersion === Version && Status === 'failed',
   );
+  const values = revertedValues(envsOf(job), envsOf(version)).join(', ');
+  // The choice holds only for the values that it has named.
+  const [chosen, choose] = useState('');
+  const RevertValues = values !== '' && chosen === values;
+  const choice = (
+    <label>
+      <input
+        type="checkbox"
+        checked={RevertValues}
+        onChange={({ currentTarget }) => choose(currentTarget.checked ? values : '')}
+      />{' '}
+      Also undo the changes to the stored {values}. The revert is refused without this, because an old value may have
+      been revoked.
+    </label>
+  );
   const revert = async (): Promise<string> => {
-    await client.put('/v1/job/{id}/revert', of, { JobID: of.id, JobVersion: Version });
+    choose('');
+    await client.put('/v1/job/{id}/revert', of, {
+      JobID: of.id,
+      JobVersion: Version,
+      ...(RevertValues && { RevertValues, EnforcePriorVersion: job.Version }),
+    });
     return `Reverted to version ${Version}.`;
   };
   return (
@@ -54,6 +77,7 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
             icon={Undo2}
             needs={`PUT ${pathOf(of, '/revert')}`}
             consequence={`The job will revert to version ${Version}, which creates a new version.`}
+            fields={values === '' ? undefined : choice}
             run={revert}
           >
             Revert

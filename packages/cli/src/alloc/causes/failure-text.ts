@@ -1,6 +1,5 @@
 import type { ApiClient, Job, Task } from '@steppe/api';
-import { splitStored } from '@steppe/apps/internal';
-import { isAppService, marksOf } from '@steppe/domain/apps/internal';
+import { isAppService, marksOf, splitStored } from '@steppe/domain/apps/internal';
 import type { AllocationCause } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';

@@ -30,3 +30,19 @@ export function splitStored(env: Strings | null | undefined): { readonly default
   }
   return { defaults: Object.fromEntries(defaults), keys: Object.fromEntries(keys) };
 }
+
+/** The names of the values that are added, changed or removed. */
+export const changedValues = (before: Strings, after: Strings): readonly string[] =>
+  Object.keys({ ...before, ...after }).filter((name) => before[name] !== after[name]);
+
+type TaskEnvs = readonly (Strings | null | undefined)[];
+
+/**
+ * The stored values that a revert from one version of a job to another changes, given the environments of their tasks.
+ * An old value may be a revoked password, so the caller of such a revert has to choose it.
+ */
+export function revertedValues(current: TaskEnvs, earlier: TaskEnvs): readonly string[] {
+  const keysOf = (envs: TaskEnvs): Strings =>
+    Object.fromEntries(envs.flatMap((env) => Object.entries(splitStored(env).keys)));
+  return changedValues(keysOf(current), keysOf(earlier));
+}
