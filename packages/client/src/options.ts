@@ -112,8 +112,6 @@ export interface ClientRuntimeOptions {
   readonly allocFolder?: string;
   /** Contains the volumes that are created on the node; default: a temporary directory. */
   readonly volumesFolder?: string;
-  /** Whether a host volume whose directory is missing waits for it, so that nothing creates an empty one; default false. */
-  readonly holdHostVolumes?: boolean;
   /** Name of the parent cgroup of all tasks, like `client.cgroup_parent`; default `nomad`. */
   readonly cgroupParent?: string;
   readonly pidsLimits?: PidsLimits;

@@ -26,7 +26,10 @@ afterEach(async () => {
 
 /** A driver as a newly started agent has it. */
 function newDriver(config: object = {}, clock: SystemClock | SimClock = new SystemClock()): ContainerDriver {
-  const settings = { config: { endpoint: engine.endpoint, gc: { image: false }, ...config }, environment: {} };
+  const settings = {
+    config: { endpoint: engine.endpoint, gc: { image: false }, shared_images: ['*'], ...config },
+    environment: {},
+  };
   const driver = dockerDriver(settings, { clock, logger: new RecordingLogger() });
   drivers = [...drivers, driver];
   return driver;
@@ -152,9 +155,9 @@ describe('while the engine is away', () => {
         'driver.docker.version': '4.3.1',
         'driver.docker.os_type': 'linux',
         'driver.docker.runtimes': 'crun,runc',
-        'driver.docker.foreign_namespaces.enabled': '1',
-        'driver.docker.unconfined.enabled': '1',
-        'driver.docker.images.shared': '1',
+        'driver.docker.foreign_namespaces.enabled': '0',
+        'driver.docker.unconfined.enabled': '0',
+        'driver.docker.pids.limit': '4096',
         ...(process.getuid?.() === 0 ? {} : { 'driver.docker.cpuset_management.disabled': '1' }),
       },
       detected: true,
@@ -469,6 +472,7 @@ test.each([
   ['Podman', ''],
 ])('removes an image from %s some time after its last task', async (kind, force) => {
   engine.isPodman = kind === 'Podman';
+  engine.hasImages = false;
   const clock = new SimClock();
   const driver = newDriver({ gc: { image_delay: '5s' } }, clock);
   const started = await driver.start(task());
@@ -481,6 +485,7 @@ test.each([
 });
 
 test('the delay of an image starts once its container has been removed', async () => {
+  engine.hasImages = false;
   const clock = new SimClock();
   const setTimer = jest.spyOn(clock, 'setTimer');
   const started = await newDriver({ gc: { image_delay: '7ms' } }, clock).start(task());

@@ -118,7 +118,10 @@ export class ContainerDriver implements TaskDriver {
     this.#options = options;
     this.#deps = deps;
     this.#images = new Images(options.plugin, deps);
-    this.#collector = new ImageCollector({ enabled: gc.image, delayMs: gc.imageDelayMs }, deps);
+    this.#collector = new ImageCollector(
+      { enabled: gc.image, delayMs: gc.imageDelayMs },
+      { ...deps, isFetched: (id) => this.#images.isFetched(id) },
+    );
     this.#prefetcher = new ImagePrefetcher({
       readSettings: options.readSettings,
       images: this.#images,
@@ -166,6 +169,11 @@ export class ContainerDriver implements TaskDriver {
 
   async recover(handle: Readonly<Record<string, unknown>>, task: TaskStart): Promise<RunningTask | undefined> {
     const { containerId, imageId, network } = decodeValue(HANDLE, handle);
+    this.#images.keep(
+      this.#options.readSettings(task.config, task).image,
+      imageId,
+      task.surroundings?.origin.namespace,
+    );
     if (!(await waitForEngine(task, this.#deps))) {
       if (this.#options.plugin.gc.container) this.#leftovers.add(containerId);
       return undefined;

@@ -87,6 +87,7 @@ const recorded = readFileSync(new URL('../test/recorded-jobs/docker.json', impor
   .replaceAll('"image_pull_timeout":"3s"', '"image_pull_timeout":"50ms"');
 const JOBS = JSON.parse(recorded) as readonly RecordedJob[];
 
+const AS_NOMAD = { shared_images: ['*'], allow_foreign_namespaces: true, allow_unconfined: true };
 const PLUGINS = {
   default: {},
   wide: {
@@ -123,7 +124,7 @@ async function start(job: RecordedJob) {
   const waited = job.calls.find(({ call }) => call.includes('/wait'))?.answer as { StatusCode: number } | undefined;
   engine.stopCode = waited?.StatusCode ?? 0;
   engine.oomKilled = job.name === '66-oom';
-  const config = { ...PLUGINS[job.agent], endpoint: engine.endpoint, gc: { image: false } };
+  const config = { ...AS_NOMAD, ...PLUGINS[job.agent], endpoint: engine.endpoint, gc: { image: false } };
   const logger = new RecordingLogger();
   const driver = dockerDriver({ config, environment: {} }, { clock: new SystemClock(), logger });
   await driver.fingerprint();

@@ -142,6 +142,7 @@ export class CsiFixture {
   dockerConfig(endpoint: string): string {
     return `plugin "docker" {
       config {
+        shared_images = ["*"]
         endpoint = "${endpoint}"
         allow_privileged = true
         volumes { enabled = true }

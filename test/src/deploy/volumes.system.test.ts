@@ -48,9 +48,6 @@ skipUnless(
       'env steppe connection export -namespace=team -app=blog 2>&1 || true',
     );
     expect(exported).toMatch(/Nothing was created.*such as shop/);
-    expect(await cluster.reader.on('client-1', 'cat /etc/steppe/worker.hcl')).toMatch(
-      /shared_images = \[][^]*share_short_names = false/,
-    );
     expect(await refused('steppe app destroy -yes -volumes')).toContain('Nothing was destroyed');
   });
 

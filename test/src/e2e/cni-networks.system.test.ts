@@ -42,7 +42,7 @@ function suite(engine: ContainerEngine, kind: EngineKind): void {
       }
       plugin "raw_exec" { config { enabled = true } }
       plugin "docker" {
-        config { endpoint = "${engine.endpoint}" infra_image = "${engine.pauseImage}" gc { image = false } }
+        config { shared_images = ["*"] endpoint = "${engine.endpoint}" infra_image = "${engine.pauseImage}" gc { image = false } }
       }`,
   });
 

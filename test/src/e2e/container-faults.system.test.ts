@@ -32,7 +32,7 @@ function suite(engine: ContainerEngine): void {
         host: nodeHost,
         servers: [wayHost],
         config: `plugin "docker" {
-         config { endpoint = "${engine.endpoint}" gc { image = false } volumes { enabled = true } }
+         config { shared_images = ["*"] endpoint = "${engine.endpoint}" gc { image = false } volumes { enabled = true } }
        }`,
       })
       .start();

@@ -36,8 +36,8 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
         enabled = true
       }
       plugin "raw_exec" { config { enabled = true } }
-      plugin "docker" { config { endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }
-      plugin "podman" { config { socket_path = "${socket}" } }`,
+      plugin "docker" { config { shared_images = ["*"] endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }
+      plugin "podman" { config { shared_images = ["*"] socket_path = "${socket}" } }`,
   };
   let agent: BuiltAgent;
   let closeRelay = (): void => undefined;

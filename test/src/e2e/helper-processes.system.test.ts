@@ -24,7 +24,7 @@ skipUnless(
   const start = () =>
     startSingleNode(
       node,
-      'plugin "raw_exec" { config { enabled = true } } client { options { "env.denylist" = "OTHER" } }',
+      'plugin "raw_exec" { config { enabled = true } } client { options { "env.allowlist" = "*" } }',
       {
         ...ofServiceManager,
         LISTEN_ADDR: 'kept',

@@ -32,8 +32,7 @@ skipUnless(
   afterAll(() => cluster.stop());
 
   test('a task inherits only the variables of env.allowlist', async () => {
-    const Constraints = [{ LTarget: '${attr.nomad.env_allowlist}', Operand: '=', RTarget: 'true' }];
-    const { output } = await runBatchTask(node, 'raw_exec', shell('env | grep =inherited'), { Constraints });
+    const { output } = await runBatchTask(node, 'raw_exec', shell('env | grep =inherited'));
     expect(output).toBe('APP_MODE=inherited');
   });
 

@@ -41,7 +41,7 @@ await describeEngines('DNS for tasks', [{ kind: 'podman' }, { kind: 'docker' }],
     const config = `client { enabled = true cpu_total_compute = 4000 }
       dns { enabled = true recursors = ["127.0.0.1:5353"] ${dns} }
       plugin "raw_exec" { config { enabled = true } }
-      plugin "docker" { config { endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }`;
+      plugin "docker" { config { shared_images = ["*"] endpoint = "${endpoint}" infra_image = "${pauseImage}" gc { image = false } } }`;
     return cluster.addServer({ name: 'one', host, config, runner: [...enter, process.execPath] }).start();
   }
 

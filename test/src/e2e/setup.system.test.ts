@@ -103,13 +103,11 @@ skipUnless(
 
   test('the client has every setting that doctor recommends, and offers only the sandbox of the node driver', async () => {
     const report = JSON.parse(await run('steppe doctor -json -timeout=3m -skip=machine,agents.disk'));
-    expect(report.Passed).toContain('security.confinement');
+    expect(report.Passed).toContain('security.isolation');
     const node = JSON.parse(await run('steppe node status -json $(steppe node status -quiet)'));
     expect(node.Attributes).toMatchObject({
       'driver.node.isolation': 'sandbox',
       'driver.exec.seccomp': 'strict',
-      'nomad.env_allowlist': 'true',
-      'artifact.credentials.restricted': 'true',
     });
   });
 

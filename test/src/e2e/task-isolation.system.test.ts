@@ -35,6 +35,7 @@ describeWithNamespaces('a node that runs jobs of others (needs root and namespac
         options {
           "user.denylist" = "root,daemon"
           "user.checked_drivers" = "exec,raw_exec"
+          "env.allowlist" = "PATH,HIDDEN,SHOWN_TOKEN"
           "env.denylist" = "HIDDEN"
         }
         # A careless choice, which contains the agent's configuration and data.

@@ -102,8 +102,8 @@ await describeEngines('a task log sink', [{ kind: 'podman' }, { kind: 'docker' }
     await startSingleNode(
       agent,
       `${sink.config}
-      plugin "docker" { config { endpoint = "${endpoint}" gc { image = false } } }
-      plugin "podman" { config { socket_path = "${socket}" } }`,
+      plugin "docker" { config { shared_images = ["*"] endpoint = "${endpoint}" gc { image = false } } }
+      plugin "podman" { config { shared_images = ["*"] socket_path = "${socket}" } }`,
     );
     await sink.expectOutput(agent, kind, shell(SCRIPT, { image, command: 'sh', network_mode: 'none' }));
   });

@@ -18,7 +18,7 @@ const WORKER = `data_dir = "/var/lib/steppe-worker"
 ports { http = 4656 }
 client { servers = ["127.0.0.1:4647"] }
 plugin "raw_exec" { config { enabled = true } }
-plugin "docker" { config { gc { image = false } volumes { enabled = true } } }`;
+plugin "docker" { config { shared_images = ["*"] gc { image = false } volumes { enabled = true } } }`;
 
 /** Installs the packed programs. npm runs outside of the guest, which has no registry. */
 export function installTarballs(prefix: string): void {

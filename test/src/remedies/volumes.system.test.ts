@@ -97,17 +97,12 @@ cluster.describe('the remedies for a database whose volume is on a node', () => 
     const volumes = `${WORKER_DATA}/host_volumes`;
     const lose = `mv ${volumes} ${volumes}.away`;
     const restore = `rm -rf ${volumes}; mv ${volumes}.away ${volumes}`;
-    const hold = (isOn: boolean): string => reconfigure(`s/hold_host_volumes = .*/hold_host_volumes = ${isOn}/`);
     await cluster.cure('nodes.disks/missing-volume', {
       stage: async () => {
-        await c1(`${lose}; ${hold(true)}`);
+        await c1(`${lose}; ${reconfigure('')}`);
         expect(await c1(`ls ${WORKER_DATA}`)).not.toMatch(/^host_volumes$/m);
       },
       follow: () => c1(restore),
-    });
-    await cluster.cure('nodes.disks/recreated-volume', {
-      stage: () => c1(`${lose}; ${hold(false)}`),
-      follow: () => c1(`${restore}; ${hold(true)}`),
     });
   });
 

@@ -56,10 +56,13 @@ beforeAll(async () => {
       strict,
       'strict',
       `http_max_size = "15kB" decompression_size_limit = "100kB" decompression_file_count_limit = 2
-      credential_hosts = []
       filesystem_isolation_extra_paths = ["d:rw:${at('granted')}"]`,
     ),
-    start(loose, 'loose', 'disable_filesystem_isolation = true disable_artifact_inspection = true'),
+    start(
+      loose,
+      'loose',
+      'disable_filesystem_isolation = true disable_artifact_inspection = true credential_hosts = ["*"]',
+    ),
   ]);
 });
 afterAll(() => cluster.stop('SIGTERM'));

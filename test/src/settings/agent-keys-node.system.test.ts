@@ -79,8 +79,8 @@ testWithIpv6.each([
   await expectPortAt(node, HostIP);
 });
 
-testWithIpv6('with network.own_address, ports get the advertised address', async () => {
-  const text = 'advertise { http = "[::1]" } client { options { "network.own_address" = "true" } }';
+testWithIpv6('ports get the advertised address', async () => {
+  const text = 'advertise { http = "[::1]" }';
   await expectPortAt(await embedSingleNode(cluster, text), '::1');
 });
 
@@ -102,17 +102,14 @@ test.each([
   expect(await server.json('/v1/volumes?type=host')).toHaveLength(count);
 });
 
-test.each([
-  [true, []],
-  [false, ['gone']],
-])('with hold_host_volumes = %s, a node that lacks a directory offers %j', async (isOn, offered) => {
+test('a node does not offer a volume whose directory is missing', async () => {
   const volume = 'host_volume "gone" { path = "/nonexistent/gone" }';
-  const agent = await embedSingleNode(cluster, `client { hold_host_volumes = ${isOn} ${volume} }`);
+  const agent = await embedSingleNode(cluster, `client { ${volume} }`);
   const path = `/v1/node/${await readyNode(agent)}`;
   await eventually(async () => {
     const node = await agent.json<{ StatusDescription: string; HostVolumes: object | null }>(path);
     expect(node.StatusDescription).toBe('It lacks the directories of host volumes: gone');
-    expect(Object.keys(node.HostVolumes ?? {})).toEqual(offered);
+    expect(Object.keys(node.HostVolumes ?? {})).toEqual([]);
   });
 });
 

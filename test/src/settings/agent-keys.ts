@@ -415,12 +415,12 @@ const OF_CLIENTS: readonly SettingRow[] = [
   testedIn('test/src/vault/secrets.system.test.ts')(
     'client.options',
     'secret.restart_on_expiry',
-    'with secret.restart_on_expiry, a task restarts with a new secret',
+    'a task restarts with a new secret before the old one expires',
   ),
   node('client', 'node_max_allocs', 'node_max_allocs blocks further allocations until one ends or is evicted'),
-  node('client.options', 'network.own_address', 'with network.own_address, ports get the advertised address'),
+  node('client.options', 'network.own_address', 'ports get the advertised address'),
   node('client', 'preferred_address_family', 'with preferred_address_family = %s, ports get the address %s'),
-  node('client', 'hold_host_volumes', 'with hold_host_volumes = %s, a node that lacks a directory offers %j'),
+  node('client', 'hold_host_volumes', 'a node does not offer a volume whose directory is missing'),
   node('client', 'gc_volumes_on_node_gc', 'with gc_volumes_on_node_gc = %s, a collected node leaves %i volumes'),
   node(
     'telemetry',

@@ -58,7 +58,6 @@ test('the options for secret programs refuse an exposed program and an unlisted 
     `plugin "raw_exec" { config { enabled = true } }
     client {
       common_plugin_dir = "${join(directory, '..')}"
-      options { "secret_programs.check_owner" = "true" "secret_programs.env.allowlist" = "" }
     }`,
   );
   const Secrets = [{ Name: 's', Provider: 'own', Path: 'db', Env: { REGION: 'eu' } }];

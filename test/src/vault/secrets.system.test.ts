@@ -45,11 +45,11 @@ async function startServer(): Promise<void> {
   launched.push(server);
 }
 
-async function startWorker({ enabled = true, restarts = false } = {}): Promise<void> {
+async function startWorker({ enabled = true } = {}): Promise<void> {
   const settings = `log_level = "TRACE"
     client {
       cpu_total_compute = 4000
-      options { "driver.allowlist" = "raw_exec" "alloc_dir.mounts" = "false" "secret.restart_on_expiry" = "${restarts}" }
+      options { "driver.allowlist" = "raw_exec" "alloc_dir.mounts" = "false" }
       template {
         wait { min = "10ms" max = "100ms" }
         vault_retry { attempts = 3 backoff = "50ms" max_backoff = "500ms" }
@@ -249,16 +249,6 @@ skipUnless(
       const keys = ['a.api-key', 'a.lines', 'a.port', 'a.nested', 'b.password', 'c.port'];
       await run('blocks', [], { Secrets, Env: { VALUE: keys.map((key) => `\${secret.${key}}`).join('|') } });
       expect(await waitForFile('blocks', 'starts')).toBe('k|a\nb|5432|map[a:1 b:[true]]|one|${secret.c.port}\n');
-    });
-
-    test.concurrent('the secret of a block is replaced only by a restart after its lease has ended', async () => {
-      await run('ending', [], { Secrets: [block('s', 'short/creds/block')], Env: { VALUE: '${secret.s.username}' } });
-      const first = await waitForFile('ending', 'starts');
-      await hasEvent('ending', 'Secret "s" is expiring and cannot be renewed');
-      expect(proxy.count('GET /v1/short/creds/block')).toBe(1);
-      await restart('ending');
-      expect(await waitForFile('ending', 'starts', first)).not.toBe(first + first);
-      await stop('ending');
     });
 
     test.concurrent('a lease under a batch token is replaced after a new login', async () => {
@@ -488,9 +478,9 @@ skipUnless(
     expect(await waitForFile('late', 0)).toBe('unsealed');
   });
 
-  test('with secret.restart_on_expiry, a task restarts with a new secret', async () => {
+  test('a task restarts with a new secret before the old one expires', async () => {
     await worker.stop('SIGTERM');
-    await startWorker({ restarts: true });
+    await startWorker();
     await run('renewed', [], { Secrets: [block('s', 'short/creds/block')], Env: { VALUE: '${secret.s.username}' } });
     const first = await waitForFile('renewed', 'starts');
     expect(await waitForFile('renewed', 'starts', first)).not.toBe(first + first);

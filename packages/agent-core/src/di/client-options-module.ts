@@ -7,6 +7,7 @@ import {
   JavaOptions,
   javaOptions,
   nodeDriverOptions,
+  permittedNames,
   rawExecOptions,
   ServerFinder,
 } from '@steppe/client/internal';
@@ -31,10 +32,12 @@ import { QueryFinder } from '../join/query-finder.js';
 import { AgentAddresses, AgentHost, AgentIdentity } from './tokens.js';
 
 /** Behind NAT, no interface has the advertised address, but one has the bound one. */
-const ownAddressesOf = ({ client, advertise, bindAddr }: AgentConfig): readonly string[] =>
-  (client.options['network.own_address'] ?? 'false') !== 'false'
-    ? [unbracketHost(advertise.http.replace(/:\d+$/, '')), bindAddr]
-    : [];
+function ownAddressesOf({ client, advertise, bindAddr }: AgentConfig): readonly string[] {
+  // An agent that listens everywhere may have guessed the address that it advertises, such as that of a container bridge.
+  const isChosen = client.networkInterface !== '' || !['0.0.0.0', '::'].includes(bindAddr);
+  const isOwn = (client.options['network.own_address'] ?? `${isChosen}`) !== 'false';
+  return isOwn ? [unbracketHost(advertise.http.replace(/:\d+$/, '')), bindAddr] : [];
+}
 
 function prefersIpv6(config: AgentConfig): boolean {
   const family = config.client.preferredAddressFamily.toLowerCase();
@@ -103,7 +106,6 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
         introToken: client.introToken,
         ...(client.allocDir === '' ? {} : { allocFolder: client.allocDir }),
         ...volumesDirOf(config),
-        holdHostVolumes: client.holdHostVolumes,
         ...(client.cgroupParent === '' ? {} : { cgroupParent: client.cgroupParent }),
         pidsLimits: { task: client.taskPidsLimit, total: client.totalPidsLimit },
         lists: client.options,
@@ -140,9 +142,12 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
     const isOn = ['1', 'true'].includes(client.options['driver.raw_exec.enable'] ?? '');
     return { ...options, enabled: options.enabled || devMode || isOn };
   });
-  provide(bind(NodeDriverOptions), { config: AgentConfig }, ({ config }) =>
-    nodeDriverOptions(blockOf(config.plugin.find(({ name }) => name === 'node')?.config)),
-  );
+  provide(bind(NodeDriverOptions), { config: AgentConfig, rawExec: RawExecOptions }, ({ config, rawExec }) => {
+    const { client, devMode, plugin } = config;
+    // The other modes must not be a way around a restriction of `raw_exec`.
+    const isOpen = rawExec.enabled && !rawExec.deniedIds?.users && permittedNames('driver', client.options)('raw_exec');
+    return nodeDriverOptions(blockOf(plugin.find(({ name }) => name === 'node')?.config), devMode || isOpen);
+  });
   provide(bind(JavaOptions), { config: AgentConfig, exec: ExecOptions }, ({ config, exec }) =>
     javaOptions(blockOf(config.plugin.find(({ name }) => name === 'java')?.config), exec),
   );

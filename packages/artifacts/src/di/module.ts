@@ -1,4 +1,4 @@
-import { AllocationHook, ClientRuntimeOptions, ExecOptions, Fingerprinter } from '@steppe/client/di';
+import { AllocationHook, ClientRuntimeOptions, ExecOptions } from '@steppe/client/di';
 import { findGapsOf, IsolationProbe, NodeStorage, UploadLink } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Clock, namedLogger, optional, provide, token } from '@steppe/runtime/di';
@@ -44,11 +44,4 @@ export const artifactsModule = new ContainerModule(({ bind }) => {
     findGaps: () => findGapsOf(program, storage?.allocRoot),
   }));
   bind(AllocationHook).toService(ArtifactsHook);
-  provide(bind(Fingerprinter), { config: AgentConfig }, ({ config }): Fingerprinter => {
-    const isRestricted = downloadSettings(config).credentialHosts?.includes('*') === false;
-    return {
-      name: 'artifact',
-      fingerprint: async () => ({ attributes: { 'artifact.credentials.restricted': String(isRestricted) } }),
-    };
-  });
 });

@@ -37,7 +37,7 @@ export interface DownloadRequest {
   /** Whether repositories may have symbolic links that lead out of them. */
   readonly allowsOutsideLinks: boolean;
   readonly limits: DownloadLimits;
-  /** The value of `client.artifact.credential_hosts`; default: all hosts. */
+  /** The value of `client.artifact.credential_hosts`; default: none. */
   readonly credentialHosts?: readonly string[] | undefined;
 }
 

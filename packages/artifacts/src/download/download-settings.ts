@@ -12,7 +12,7 @@ export interface DownloadSettings {
   readonly writable: readonly string[];
   /** Directories and files that downloads may read even if they are among the agent's own. */
   readonly readable?: readonly string[];
-  /** The value of `client.artifact.credential_hosts`; default: all hosts. */
+  /** The value of `client.artifact.credential_hosts`; default: none. */
   readonly credentialHosts?: readonly string[] | undefined;
   /** Names of the agent's variables that downloads see. */
   readonly variables: readonly string[];

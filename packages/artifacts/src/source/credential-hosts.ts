@@ -9,7 +9,7 @@ export class CredentialHosts {
   readonly pattern: string;
 
   constructor({
-    credentialHosts = ['*'],
+    credentialHosts = [],
     insecure,
     headers,
   }: Pick<DownloadRequest, 'credentialHosts' | 'insecure' | 'headers'>) {

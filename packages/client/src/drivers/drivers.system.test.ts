@@ -19,6 +19,7 @@ const program = (file: string): string => fileURLToPath(new URL(`../../dist/driv
 const clock = new SystemClock();
 const rawExec = new RawExecDriver({ enabled: true }, { clock, program: program('supervisor/task-supervisor') });
 const node = new NodeDriver({
+  options: { allowedIsolation: ['process', 'thread', 'sandbox'] },
   clock,
   programs: {
     supervisor: program('supervisor/task-supervisor'),

@@ -15,6 +15,7 @@ import { libcAttribute } from './node/c-library.js';
 import { RUN_MODES, type ModuleTask } from './node/module-task.js';
 import { nodeCommand, withLeastMemory } from './node/node-command.js';
 import {
+  allowingLine,
   defaultIsolation,
   ISOLATION_MODES,
   nodeDriverOptions,
@@ -47,7 +48,7 @@ export interface NodeDriverDeps {
   readonly programs?: NodePrograms;
   /** Limits the resources of tasks; default: only the size of their heap, and there is no sandbox. */
   readonly cgroups?: TaskCgroups | undefined;
-  /** Default: all modes are allowed. */
+  /** Default: only the sandbox is allowed. */
   readonly options?: NodeDriverOptions | undefined;
   /** The settings of the `exec` driver, which apply to the sandbox. */
   readonly sandbox?: ExecOptions | undefined;
@@ -96,7 +97,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const problem = this.#sandbox === undefined ? WITHOUT_CGROUPS : await this.#sandbox.findProblem();
     const modes = this.#options.allowedIsolation.filter((mode) => mode !== 'sandbox' || problem === undefined);
     if (modes.length === 0) {
-      const healthDescription = `allowed_isolation has only "sandbox": ${problem}`;
+      const healthDescription = `${allowingLine('process', this.#options)} would run tasks without the sandbox: ${problem}`;
       return { attributes: {}, detected: false, healthy: false, healthDescription };
     }
     return {
@@ -188,7 +189,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     if (!allowedIsolation.includes(mode)) {
       throw config.invalid(
         'isolation',
-        `must be ${allowedIsolation.join(' or ')} on this node (allowed_isolation in its plugin "node")`,
+        `must be ${allowedIsolation.join(' or ')}, unless the node has ${allowingLine(mode, this.#options)}`,
       );
     }
     // The agent has checked the user and chosen the paths before it knew the variables.

@@ -11,8 +11,6 @@ export interface ValidationHookDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Users that tasks must not run as; default: none. */
   readonly deniedUsers?: DeniedUsers;
-  /** See {@link ClientRuntimeOptions.holdHostVolumes}. */
-  readonly holdHostVolumes?: boolean;
 }
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
@@ -28,7 +26,7 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
       const problem = volumeProblem(input, deps.drivers.get(task.driver));
       if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
       // The node may not have noticed it yet, and a container engine can create what is missing.
-      for (const { source } of deps.holdHostVolumes === true ? taskMounts(input) : []) {
+      for (const { source } of taskMounts(input)) {
         if (await isMissing(source))
           throw hookFailure(TASK_EVENTS.hookFailed('volumes', `the directory ${source} is missing`), 'stop');
       }

@@ -11,6 +11,7 @@ export { ServerFinder } from '../di/server-finder.js';
 export { JavaOptions } from '../di/java-options.js';
 export { JavaDriver } from '../drivers/java/java-driver.js';
 export { javaOptions } from '../drivers/java/java-options.js';
+export { permittedNames } from '../runtime/permitted-names.js';
 export { nodeDriverOptions } from '../drivers/node/node-options.js';
 export { findLogNumbers, isCrowded } from '../files/log-numbers.js';
 export { removePath } from '../alloc-fs/remove-tree.js';

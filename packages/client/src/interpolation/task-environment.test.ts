@@ -181,8 +181,13 @@ test('hides the secrets and settings of the agent from tasks', () => {
 test('tasks do not get the variables of a service manager, whatever the denylist', () => {
   const own = { LISTEN_ADDR: ':80', WATCHDOG_URL: 'x' };
   const host = { ...own, NOTIFY_SOCKET: 'x', LISTEN_FDS: '1', WATCHDOG_USEC: '1', CREDENTIALS_DIRECTORY: 'x' };
-  expect(visibleHostEnvironment(host)).toEqual(own);
-  expect(visibleHostEnvironment(host, new Set())).toEqual(own);
+  expect(visibleHostEnvironment(host, undefined, new Set(['*']))).toEqual(own);
+});
+
+test('by default, tasks inherit only what programs need to run, and env.denylist only takes away', () => {
+  const host = { PATH: '/bin', TZ: 'UTC', DATABASE_URL: 'pg://u:p@h', OTHER: 'x', VAULT_TOKEN: 'x' };
+  expect(visibleHostEnvironment(host)).toEqual({ PATH: '/bin', TZ: 'UTC' });
+  expect(visibleHostEnvironment(host, new Set(['TZ']))).toEqual({ PATH: '/bin' });
 });
 
 test('env.allowlist passes credentials only by their exact name, and env.denylist overrides it', () => {

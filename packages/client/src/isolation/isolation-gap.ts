@@ -10,6 +10,7 @@ export interface IsolationGap {
     | 'NO_PIDS_LIMIT'
     | 'CORES_SHARED'
     | 'NO_SANDBOX'
+    | 'NO_SECCOMP'
     | 'CHROOT_KEPT'
     | 'TASKS_UNLIMITED'
     | 'TASKS_UNFILTERED'

@@ -52,10 +52,12 @@ async function findProcessGaps(
   const keepsChroot = wantsSandbox && detected && !SETPRIV_PATHS.some((path) => system.hasFile(path));
   // A restart helps a task only once its node has the protection.
   const canLimit = cgroups.problem === undefined;
-  const canFilter = ['default', 'strict'].includes(attributes['driver.exec.seccomp'] ?? '');
+  const seccomp = attributes['driver.exec.seccomp'] ?? '';
+  const canFilter = ['default', 'strict'].includes(seccomp);
   return [
     ...ofCgroups,
     ...(wantsSandbox && !detected ? gapsOf('NO_SANDBOX', healthDescription) : []),
+    ...(wantsSandbox && seccomp === 'unavailable' ? gapsOf('NO_SECCOMP', process.arch) : []),
     ...(keepsChroot ? gapsOf('CHROOT_KEPT', 'their root has no setpriv') : []),
     ...(canLimit ? gapsOf('TASKS_UNLIMITED', ...idsOf('isUnlimited')) : []),
     ...(canFilter ? gapsOf('TASKS_UNFILTERED', ...idsOf('isUnfiltered')) : []),

@@ -279,7 +279,6 @@ describe('registration and heartbeats', () => {
     await clock.advance(0);
     expect(link.registrations[0]?.registration.attributes).toEqual({
       'cpu.arch': 'amd64',
-      'nomad.env_allowlist': 'false',
     });
   });
 
@@ -293,7 +292,6 @@ describe('registration and heartbeats', () => {
     await start();
     expect(link.registrations[0]?.registration.attributes).toEqual({
       'cpu.arch': 'late',
-      'nomad.env_allowlist': 'false',
     });
     expect(() => create({ fingerprinters: [ARCH, mine('arch', 1)] })).toThrow('share the key "arch"');
   });

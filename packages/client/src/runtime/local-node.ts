@@ -58,10 +58,7 @@ export class LocalNode {
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS, node } = options;
     this.metadata = new DynamicMetadata({ configured: node.meta, file: deps.storage.statePath('metadata.json') }, deps);
-    this.hostVolumes = new OfferedVolumes(
-      { configured: node.hostVolumes ?? {}, holds: options.holdHostVolumes === true },
-      deps,
-    );
+    this.hostVolumes = new OfferedVolumes(node.hostVolumes ?? {}, deps);
     const file = deps.storage.statePath('fingerprints.json');
     this.#fingerprints = new FingerprintWatch(
       this.#lists.select([...fingerprinters.values()]),
@@ -92,7 +89,6 @@ export class LocalNode {
     signal.throwIfAborted();
     this.#warnAboutUnknownNames();
     this.#warnAboutDisabledResources();
-    this.#warnAboutNodeDriver();
     await this.hostVolumes.start();
     return this.refresh();
   }
@@ -120,13 +116,7 @@ export class LocalNode {
     const { driverWatch, identity, volumes } = this.#deps;
     const { drivers, attributes } = driverWatch.found;
     const found = this.#withBridge(this.#fingerprints.found, drivers);
-    const ofOptions = { 'nomad.env_allowlist': `${this.#options.lists?.['env.allowlist'] !== undefined}` };
-    const permitted = this.#lists.withoutDenied({
-      ...found.attributes,
-      ...attributes,
-      ...volumes?.attributes,
-      ...ofOptions,
-    });
+    const permitted = this.#lists.withoutDenied({ ...found.attributes, ...attributes, ...volumes?.attributes });
     const { shortage } = this.#deps.diskPressure;
     const all = {
       ...found,
@@ -185,18 +175,6 @@ export class LocalNode {
     this.#lists.warnAboutUnknownNames(fingerprinters, logger);
     const names = allowlist('driver', this.#options.lists ?? {}) ?? [];
     warnAboutUnknownNames('driver.allowlist', { names, known: drivers.map(({ name }) => name) }, logger);
-  }
-
-  /** Unlike `raw_exec`, this driver is on by default. */
-  #warnAboutNodeDriver(): void {
-    const { devMode = false, lists = {} } = this.#options;
-    const isChosen = allowlist('driver', lists)?.has('node') === true;
-    if (devMode || isChosen || !this.#deps.enabledDrivers.has('node') || process.getuid?.() !== 0) return;
-    const { drivers, attributes } = this.#deps.driverWatch.found;
-    if (drivers['node']?.detected === false || attributes['driver.node.isolation'] === 'sandbox') return;
-    this.#deps.logger.warn('the driver "node" runs the code of every job as root', {
-      fix: 'set allowed_isolation = ["sandbox"] in plugin "node", or add it to the client option "driver.allowlist" if all jobs are trusted',
-    });
   }
 
   /** Advertises bridge networking if a healthy driver supports it, even if the agent itself does not. */

@@ -25,7 +25,7 @@ const volume = (id: string): StoredVolume => ({
 });
 
 /** A node that has stored some volumes, and whose servers list others. */
-async function create(stored: readonly unknown[], volumes: readonly StoredVolume[], holds = false) {
+async function create(stored: readonly unknown[], volumes: readonly StoredVolume[]) {
   const deps = { clock: new SimClock(), random: new FixedRandom(0), logger: new RecordingLogger() };
   const servers = new ServerList(deps);
   servers.replace(['10.0.0.1:4647']);
@@ -42,14 +42,13 @@ async function create(stored: readonly unknown[], volumes: readonly StoredVolume
     caller: new ServerCaller({ holdTimeoutMs: 1 }, { ...deps, servers }),
     plugins: [new MkdirPlugin(directory)],
     file,
-    holds,
   });
   await manager.restore();
   return { manager, clock: deps.clock, waitsMs, log: () => JSON.stringify(deps.logger.lines) };
 }
 
-test('after a restore, keeps the data of a volume that the servers lack, and warns about one whose data is gone', async () => {
-  mkdirSync(join(directory, 'new'));
+test('after a restore, keeps the data of a volume that the servers lack', async () => {
+  for (const name of ['new', 'deleted']) mkdirSync(join(directory, name));
   const { manager, log } = await create([volume('new')], [volume('deleted')]);
   const end = new AbortController();
   const running = manager.run(() => undefined, end);
@@ -57,11 +56,11 @@ test('after a restore, keeps the data of a volume that the servers lack, and war
   end.abort();
   await running;
   expect(existsSync(join(directory, 'new'))).toBe(true);
-  expect(manager.recreated).toEqual(['deleted']);
-  expect(log()).toMatch(/recreating the volume empty.*"deleted".*its data is kept.*"new"/);
+  expect(log()).toMatch(/its data is kept.*"new"/);
 });
 
 test('offers the other volumes if one record is unreadable, and keeps a copy of the file', async () => {
+  mkdirSync(join(directory, 'good'));
   const { manager, log } = await create([{ id: 7 }, volume('good')], []);
   expect([Object.keys(manager.volumes), readdirSync(join(directory, 'unreadable')).length]).toEqual([['good'], 1]);
   expect(log()).toContain('failed to read volume records');
@@ -75,21 +74,15 @@ test('soon tries a volume again that it could not offer, although the servers re
   const until = (check: () => void) => eventually(() => clock.advance(100).then(check));
   await until(() => expect(waitsMs.slice(0, 2)).toEqual([300_000, 15_000]));
   rmSync(join(directory, 'late'));
+  mkdirSync(join(directory, 'late'));
   await until(() => expect([Object.keys(manager.volumes), waitsMs.at(-1)]).toEqual([['late'], 300_000]));
   end.abort();
   await running;
 });
 
-test('does not offer the volume of an app while its directory is missing', async () => {
-  const own = volume('steppe-shop--data');
-  expect((await create([own], [])).manager.volumes).toEqual({});
-  mkdirSync(own.hostPath);
-  expect(Object.keys((await create([own], [])).manager.volumes)).toEqual([own.name]);
-});
-
-test('with the safeguard, reports a missing directory instead of creating it, until it is back', async () => {
+test('reports a missing directory instead of creating it, until it is back', async () => {
   const all = [volume('made'), { ...volume('registered'), pluginId: '' }];
-  const { manager, clock } = await create(all, all, true);
+  const { manager, clock } = await create(all, all);
   expect([manager.volumes, manager.missing, readdirSync(directory)]).toEqual([
     {},
     ['made', 'registered'],
@@ -101,15 +94,15 @@ test('with the safeguard, reports a missing directory instead of creating it, un
   await eventually(() => clock.advance(100).then(() => expect(Object.keys(manager.volumes)).toEqual(['made'])));
   end.abort();
   await running;
-  expect([manager.missing, manager.recreated]).toEqual([['registered'], []]);
+  expect(manager.missing).toEqual(['registered']);
 });
 
-test('with the safeguard, creates a new volume, but an update does not replace a missing directory', async () => {
+test('creates a new volume, but an update does not replace a missing directory', async () => {
   const all = [
     { ...volume('updated'), step: 'create' },
     { ...volume('new'), step: 'create', hostPath: '' },
   ] as const;
-  const { manager } = await create([], all, true);
+  const { manager } = await create([], all);
   const end = new AbortController();
   await manager.run(() => end.abort(), end);
   expect(readdirSync(directory)).toEqual(['new', 'volumes.json']);
@@ -117,6 +110,6 @@ test('with the safeguard, creates a new volume, but an update does not replace a
 
 test('finds a volume that has moved with the directory of all volumes', async () => {
   mkdirSync(join(directory, 'moved'));
-  const { manager } = await create([{ ...volume('moved'), hostPath: join(directory, 'old', 'moved') }], [], true);
+  const { manager } = await create([{ ...volume('moved'), hostPath: join(directory, 'old', 'moved') }], []);
   expect(manager.volumes).toMatchObject({ moved: { path: join(directory, 'moved') } });
 });

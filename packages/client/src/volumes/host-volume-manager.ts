@@ -1,5 +1,5 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
-import { distinctCapabilities, parseAppVolume } from '@steppe/domain/internal';
+import { distinctCapabilities } from '@steppe/domain/internal';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
@@ -23,8 +23,6 @@ export interface HostVolumeManagerDeps {
   readonly plugins: readonly VolumePlugin[];
   /** File that keeps the list of volumes while the agent is stopped; `undefined` for none. */
   readonly file: string | undefined;
-  /** See {@link ClientRuntimeOptions.holdHostVolumes}. */
-  readonly holds?: boolean | undefined;
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -47,8 +45,6 @@ export class HostVolumeManager {
   #volumes: Volumes = {};
   #lacksVolume = false;
   #missing: readonly string[] = [];
-  /** Names by ID. */
-  readonly #recreated = new Map<string, string>();
 
   constructor(deps: HostVolumeManagerDeps) {
     this.#deps = { ...deps, logger: rateLimitedLogger(deps.logger, deps.clock) };
@@ -63,11 +59,6 @@ export class HostVolumeManager {
   /** The names of the volumes that could not be restored, because their directories are missing. */
   get missing(): readonly string[] {
     return this.#missing;
-  }
-
-  /** The names of the volumes that have got an empty directory in place of a missing one, since the agent started. */
-  get recreated(): readonly string[] {
-    return [...this.#recreated.values()];
   }
 
   /** Tells servers which plugins the node has. */
@@ -124,7 +115,7 @@ export class HostVolumeManager {
     const { index, volumes } = await caller.poll((server, options) => link.volumes(server, identity, query, options), {
       signal,
     });
-    const outcome = (): unknown => [this.#volumes, this.#missing, this.recreated];
+    const outcome = (): unknown => [this.#volumes, this.#missing];
     const before = outcome();
     const reports = await this.#execute(volumes);
     await this.#save(volumes);
@@ -162,7 +153,6 @@ export class HostVolumeManager {
     }
     this.#volumes = Object.fromEntries(offered);
     this.#missing = missing;
-    for (const [id, name] of this.#recreated) if (offered.get(name)?.created?.id !== id) this.#recreated.delete(id);
     this.#lacksVolume = volumes.some(({ name, step }) => step === 'keep' && !offered.has(name));
     return reports;
   }
@@ -187,17 +177,12 @@ export class HostVolumeManager {
   }
 
   async #create(volume: StoredVolume, plugin: VolumePlugin): Promise<Partial<VolumeReport>> {
-    const { id, name, hostPath, step } = volume;
+    const { hostPath, step } = volume;
     const path = plugin.pathOf(volume);
     // A volume has a host path once it has been created. An update has the step `create` too.
-    const isLost = hostPath !== '' && (await isMissing(path)) === true;
-    if (isLost && step === 'keep' && parseAppVolume(name) !== undefined)
-      throw new Error(`the directory ${path} is missing, and an app must not start on an empty one`);
-    if (isLost && this.#deps.holds === true)
+    if (hostPath !== '' && (await isMissing(path)) === true)
       throw new Error(`the directory ${path} is missing; put it back, or create it to continue without its data`);
-    if (isLost) this.#deps.logger.warn('volume data is missing; recreating the volume empty', { volume_id: id, path });
     const created = await plugin.create(volume);
-    if (isLost) this.#recreated.set(id, name);
     if (step === 'create') await this.#flush(created.hostPath);
     return created;
   }

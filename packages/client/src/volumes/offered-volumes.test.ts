@@ -4,27 +4,23 @@ import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { OfferedVolumes } from './offered-volumes.js';
 
-function create(holds: boolean, names = ['static']) {
+function create(names = ['static']) {
   const root = join(createTempDirectory(), 'disk');
   const volume = { path: root, readOnly: false };
   const created = { id: 'v1', namespace: 'default', requestedCapabilities: [] };
   const dynamic = {
     volumes: { dynamic: { ...volume, created } },
     missing: [],
-    recreated: [],
     restore: async () => undefined,
   };
   const clock = new SimClock();
   const configured = Object.fromEntries(names.map((name) => [name, volume]));
-  const volumes = new OfferedVolumes({ configured, holds }, { volumes: dynamic, clock, logger: new RecordingLogger() });
+  const volumes = new OfferedVolumes(configured, { volumes: dynamic, clock, logger: new RecordingLogger() });
   return { root, clock, volumes };
 }
 
-test.each([
-  [false, ['static']],
-  [true, []],
-])('reports directories that vanish while the agent runs; with the safeguard %s, it offers %j', async (holds, left) => {
-  const { root, clock, volumes } = create(holds);
+test('reports and withdraws volumes whose directories vanish while the agent runs', async () => {
+  const { root, clock, volumes } = create();
   mkdirSync(root);
   await volumes.start();
   const end = new AbortController();
@@ -33,18 +29,15 @@ test.each([
   const until = (expected: unknown) =>
     eventually(() => clock.advance(15_000).then(() => expect(told).toEqual(expected)));
   rmSync(root, { recursive: true });
-  await until([left, ['It lacks the directories of host volumes: dynamic, static']]);
+  await until([[], ['It lacks the directories of host volumes: dynamic, static']]);
   mkdirSync(root);
   await until([['dynamic', 'static'], []]);
   end.abort();
   await running;
 });
 
-test('with the safeguard, never offers a volume that is missing at the start, and names only some of many', async () => {
-  const { volumes } = create(
-    true,
-    Array.from({ length: 99 }, (_, at) => `volume-${at}`),
-  );
+test('never offers a volume that is missing at the start, and names only some of many', async () => {
+  const { volumes } = create(Array.from({ length: 99 }, (_, at) => `volume-${at}`));
   await volumes.start();
   expect(volumes.offered).toEqual({});
   expect(volumes.notices).toEqual([expect.stringMatching(/^.{100,130}\.\.\. \(100 in all\)$/)]);

@@ -2,9 +2,7 @@ import { expect, test } from '@jest/globals';
 import { load } from '../testing/load.js';
 import { followInterface } from './follow-interface.js';
 
-const OWN = 'options { "network.own_address" = "true" }';
-
-function follow(addresses: readonly string[], { options = OWN, more = '' } = {}) {
+function follow(addresses: readonly string[], { options = '', more = '' } = {}) {
   const interfaces = () => addresses.map((address) => ({ interface: 'eth0', address, internal: false }));
   const text = `data_dir = "/d" bind_addr = "10.0.0.4" client { enabled = true network_interface = "eth0" ${options} } ${more}`;
   return followInterface(load({ files: { '/x.hcl': text }, interfaces }), interfaces).config;
@@ -23,7 +21,7 @@ test.each([
   ['it still has the address', ['10.0.0.4'], {}],
   ['there are two new ones', ['10.0.0.44', '10.0.0.45'], {}],
   ['only a public one is there', ['203.0.113.4'], {}],
-  ['it was configured by hand', ['10.0.0.44'], { options: '' }],
+  ['its ports use other addresses', ['10.0.0.44'], { options: 'options { "network.own_address" = "false" }' }],
   ['it is a server too', ['10.0.0.44'], { more: 'server { enabled = true }' }],
 ])('an agent stays if %s', (_, addresses, settings) => {
   expect(follow(addresses, settings).bindAddr).toBe('10.0.0.4');

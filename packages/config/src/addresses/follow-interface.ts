@@ -7,12 +7,12 @@ const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
 /**
  * Moves a client whose `bind_addr` is gone to the address that has replaced it on its `network_interface`, as after a new
- * DHCP lease. Only with `network.own_address`, which `steppe join` writes.
+ * DHCP lease.
  */
 export function followInterface(loaded: LoadedConfig, interfaces: Interfaces): LoadedConfig {
   const { config, warnings } = loaded;
   const { bindAddr: lost, client, addresses, advertise, dns } = config;
-  const isOwn = (client.options['network.own_address'] ?? 'false') !== 'false';
+  const isOwn = client.options['network.own_address'] !== 'false';
   if (config.server.enabled || !isOwn || isIP(lost) === 0 || /^(?:[0.:]+$|127\.)/.test(lost)) return loaded;
   const present = interfaces();
   // A private address that is only late must not give way to a public one.

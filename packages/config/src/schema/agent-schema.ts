@@ -247,8 +247,8 @@ const client = {
   gc_inode_usage_threshold: int(70, FRACTIONAL),
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: bool(),
-  /** Steppe only. */
-  hold_host_volumes: bool({ wire: false }),
+  /** Steppe only: can only be true. */
+  hold_host_volumes: nullableBool(true, { wire: false }),
   /** Steppe only: what the node does when its disk is nearly full. */
   disk_pressure: block(DISK_PRESSURE_SETTINGS, { wire: false }),
   no_host_uuid: noEffect(nullableBool(true)),

@@ -19,7 +19,7 @@ export const ARTIFACT_SETTINGS = {
   /** Separated by commas. */
   set_environment_variables: string(),
   /** Steppe only: the hosts that get those credentials of the agent that name no host themselves. */
-  credential_hosts: strings('replace', { default: ['*'], emptyCounts: true }),
+  credential_hosts: strings('replace', { emptyCounts: true }),
   /** Steppe only: replaces `decompression_file_count_limit` for uploads, which often hold `node_modules`. */
   upload_file_count_limit: int(500_000, { zeroCounts: true }),
 };

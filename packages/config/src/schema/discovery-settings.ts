@@ -16,7 +16,7 @@ export const DNS_SETTINGS = {
   /** In the order in which they are searched. */
   namespaces: strings('replace', { default: ['default'] }),
   /** Whether names without a namespace are searched in all of them, or only in the first. */
-  share_short_names: nullableBool(true),
+  share_short_names: nullableBool(false),
   /** On a server: the namespaces whose services every node may read with its own identity. */
   node_namespaces: strings('replace', { reload: true }),
   /** The ACL token with which a client agent reads services, instead of its node's identity. */

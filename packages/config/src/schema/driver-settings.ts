@@ -36,7 +36,7 @@ export const DRIVER_SETTINGS: Readonly<Record<string, Block>> = {
     default_pid_mode: namespaceMode(),
     default_ipc_mode: namespaceMode(),
     allowed_modes: block({ pid: texts(), ipc: texts() }),
-    seccomp: string('default', { pattern: /^(default|strict|off)$/, problem: 'must be default, strict or off' }),
+    seccomp: string('strict', { pattern: /^(default|strict|off)$/, problem: 'must be default, strict or off' }),
     no_pivot_root: noEffect(flag()),
     ...deniedIds,
   },

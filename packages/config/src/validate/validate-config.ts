@@ -14,7 +14,7 @@ import { dnsProblem, dnsWarnings } from './dns-block.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { otlpProblem, otlpWarnings } from './otlp-block.js';
-import { taskOptionWarnings } from './task-option-warnings.js';
+import { safeguardProblem, taskOptionWarnings } from './task-options.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 import { unusedTlsWarnings } from './unused-tls.js';
 import { vaultConnectionProblem, vaultConnectionWarnings } from './vault-connection.js';
@@ -60,6 +60,7 @@ const RULES: readonly Rule[] = [
       : undefined,
   clientKeyProblem,
   extensionProblem,
+  safeguardProblem,
   issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),

@@ -4,14 +4,20 @@ import { defaultAgentConfig } from '@steppe/config';
 import { AgentConfig } from '@steppe/config/di';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { Clock, Logger, Startable } from '@steppe/runtime/di';
+import { createTempDirectory } from '@steppe/testing';
 import { Container } from 'inversify';
+import { exampleTask } from '../testing/example-task.js';
 import { FakeEngine } from '../testing/fake-engine.js';
 import { containersModule, DefaultDockerDriver, DockerDriver, PodmanDriver } from './index.js';
 
-function create(plugin: AgentConfig['plugin'], options: AgentConfig['client']['options'] = {}): Container {
+function create(
+  plugin: AgentConfig['plugin'],
+  options: AgentConfig['client']['options'] = {},
+  devMode = false,
+): Container {
   const config = defaultAgentConfig();
   const container = new Container({ defaultScope: 'Singleton' });
-  container.bind(AgentConfig).toConstantValue({ ...config, plugin, client: { ...config.client, options } });
+  container.bind(AgentConfig).toConstantValue({ ...config, devMode, plugin, client: { ...config.client, options } });
   const environment = {
     DOCKER_HOST: 'unix:///nonexistent/docker.sock',
     CONTAINER_HOST: 'unix:///nonexistent/podman.sock',
@@ -48,6 +54,20 @@ test('old options of the client configure the docker driver only without a plugi
       (await create(plugin, options).get(DefaultDockerDriver).fingerprint()).healthy;
     await expect(isHealthy([])).resolves.toBe(true);
     await expect(isHealthy([{ name: 'docker', args: [], config: {} }])).resolves.toBe(false);
+  } finally {
+    await engine.stop();
+  }
+});
+
+test.each([
+  [true, 0],
+  [false, 1],
+])('with -dev %s, an image of the machine needs %i pulls', async (devMode, pulls) => {
+  const engine = await new FakeEngine().start();
+  const driver = create([], { 'docker.endpoint': engine.endpoint }, devMode).get(DefaultDockerDriver);
+  try {
+    await (await driver.start(exampleTask(createTempDirectory()))).detach();
+    expect(engine.names.filter((call) => call.startsWith('POST /images/create'))).toHaveLength(pulls);
   } finally {
     await engine.stop();
   }

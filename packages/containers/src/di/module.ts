@@ -6,6 +6,7 @@ import { ContainerModule } from 'inversify';
 import { dockerDriver } from '../docker-driver.js';
 import { podmanDriver } from '../podman/podman-driver.js';
 import { configOfOptions } from '../settings/client-options.js';
+import { blockOf } from '../settings/plugin-settings.js';
 import { DefaultDockerDriver, DefaultPodmanDriver, DockerDriver, PodmanDriver } from './tokens.js';
 
 const DRIVERS = [
@@ -22,7 +23,9 @@ export const containersModule = new ContainerModule(({ bind }) => {
       ({ agent, options: { environment = {}, stateFolder }, ...deps }) => {
         const ofOptions = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
         const config = agent.plugin.find((block) => block.name === name)?.config ?? ofOptions;
-        return create({ config, environment, stateFolder }, deps);
+        // A developer runs the images that were just built on the same machine.
+        const ofDev = agent.devMode && { shared_images: ['*'] };
+        return create({ config: { ...ofDev, ...blockOf(config) }, environment, stateFolder }, deps);
       },
     );
     bind(token).toService(builtIn);

@@ -5,6 +5,8 @@ import { engineStatus } from '../errors.js';
 
 export interface ImageCollectorDeps {
   readonly engine: Engine;
+  /** Other images may have been built on the node, and exist nowhere else. */
+  readonly isFetched: (imageId: string) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -20,7 +22,7 @@ const RETRY_MS = 3_000;
 /** The engine has no such image, or something else uses it. */
 const SETTLED = new Set([404, 409]);
 
-/** Removes images that no task has used for some time. */
+/** Removes the images that the agent has fetched, and that no task has used for some time. */
 export class ImageCollector {
   readonly #options: ImageCollectorOptions;
   readonly #deps: ImageCollectorDeps;
@@ -46,7 +48,8 @@ export class ImageCollector {
     const users = this.#users.get(imageId);
     if (users?.delete(user) !== true || users.size > 0) return;
     this.#users.delete(imageId);
-    if (this.#options.enabled && !this.#isClosed) this.#plan(imageId, this.#options.delayMs, 1);
+    if (this.#options.enabled && !this.#isClosed && this.#deps.isFetched(imageId))
+      this.#plan(imageId, this.#options.delayMs, 1);
   }
 
   /** Cancels all scheduled removals, and schedules no more. */

@@ -11,6 +11,7 @@ let subject: DriverUnderTest;
 let abort: AbortController;
 beforeEach(() => {
   subject = new DriverUnderTest();
+  subject.engine.hasImages = false;
   abort = new AbortController();
 });
 afterEach(() => subject.close());

@@ -9,7 +9,6 @@ import { basename, dirname, join } from 'node:path';
 import type { Engine } from '../engine/engine.js';
 import { containersError, startRefused } from '../errors.js';
 import { matchesAny } from '../glob.js';
-import { sharesAllImages } from '../settings/isolation-settings.js';
 import type { PluginSettings } from '../settings/plugin-settings.js';
 import { durationMs, type TaskSettings } from '../settings/task-settings.js';
 import { authHeader, findCredentials, type CredentialSources } from './credentials.js';
@@ -53,6 +52,10 @@ const PROGRESS_INTERVAL_MS = 2 * 60_000;
 const ACTIVITY_CHECK_MS = 10_000;
 const MISSING = /Error: image \S+ not found/;
 
+/** These stand in for a namespace in the record of pulls. No namespace has such a name. */
+const FETCHED = '*';
+const keeperOf = (namespace: string, image: string): string => `${namespace} ${image}`;
+
 /** Settings of an image that no task has asked for. */
 const PLAIN_IMAGE = {
   forcePull: false,
@@ -78,7 +81,18 @@ export class Images {
 
   /** Whether any job may use the node's image of this name. */
   isShared(image: string): boolean {
-    return matchesAny(this.#plugin.sharedImages ?? ['*'], image);
+    return matchesAny(this.#plugin.sharedImages, image);
+  }
+
+  /** Whether the agent has brought an image to the node, so that it can get it again. */
+  isFetched(imageId: string): boolean {
+    return this.#pulled.has(FETCHED, imageId);
+  }
+
+  /** Lets a task restart from the image that it already runs, even if the node's settings no longer share that. */
+  keep(image: string, imageId: string, namespace = ''): void {
+    if (!this.isShared(image) && !this.#pulled.has(namespace, imageId))
+      this.#pulled.add(keeperOf(namespace, image), imageId);
   }
 
   /**
@@ -88,20 +102,21 @@ export class Images {
   async require(user: ImageUser): Promise<string> {
     const { engine } = this.#deps;
     const { archive, image, forcePull, load } = user.settings;
-    if ((archive !== '' || load !== '') && !sharesAllImages(this.#plugin))
+    if ((archive !== '' || load !== '') && !this.#plugin.sharedImages.includes('*'))
       throw startRefused(
-        'loading an image needs shared_images = ["*"] in the plugin, because an archive can replace the images of other jobs',
+        `loading an image needs shared_images = ["*"] in the node's plugin, because an archive can replace the images of other jobs`,
       );
     if (archive !== '') return engine.requireImage(await this.#load(archive, user));
     const name = imageName(image);
     // The `latest` tag may have moved.
     const mayReuse = (!forcePull && !name.isLatest) || user.isPrefetched === true;
+    const found = await engine.image(image);
+    const isKept = found !== undefined && this.#pulled.has(keeperOf(user.namespace ?? '', image), found);
+    if (found !== undefined && mayReuse && (isKept || this.isShared(image))) return found;
     if (!this.isShared(image)) return this.#requireOwn(name, user, mayReuse);
-    const found = mayReuse ? await engine.image(image) : undefined;
-    if (found !== undefined) return found;
     if (load === '') await this.#pull(name, user);
     else await this.#load(join('local', load), user);
-    return engine.requireImage(image);
+    return this.#noteFetched(image, found);
   }
 
   /** Finds or pulls the image of pause containers. @returns its id */
@@ -119,12 +134,19 @@ export class Images {
     const { namespace = '' } = user;
     // An engine may take a short name for an id, or for an image of another registry.
     const fullName = `${name.repository}${name.tag.includes(':') ? '@' : ':'}${name.tag}`;
-    let id = mayReuse ? await engine.image(fullName) : undefined;
-    if (id === undefined || !this.#pulled.has(namespace, id)) {
+    let id = await engine.image(fullName);
+    if (id === undefined || !mayReuse || !this.#pulled.has(namespace, id)) {
       await this.#pull(name, user);
-      id = await engine.requireImage(fullName);
+      id = await this.#noteFetched(fullName, id);
     }
     this.#pulled.add(namespace, id);
+    return id;
+  }
+
+  /** @param before - the id that the name had before the pull. @returns the id that it has now */
+  async #noteFetched(image: string, before: string | undefined): Promise<string> {
+    const id = await this.#deps.engine.requireImage(image);
+    if (id !== before) this.#pulled.add(FETCHED, id);
     return id;
   }
 
@@ -162,7 +184,7 @@ export class Images {
     if (id === undefined) return '';
     return this.isShared(image) || this.#pulled.has(namespace, id)
       ? '; a local image exists, use a tag other than latest'
-      : '; a local image exists, but is not among the shared_images of the plugin';
+      : `; a local image exists, which needs shared_images = [${JSON.stringify(image)}] in the node's plugin`;
   }
 
   #forget(key: string, pull: Pull): void {

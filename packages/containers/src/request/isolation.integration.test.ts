@@ -5,7 +5,7 @@ import type { Fields } from '../settings/settings-reader.js';
 import { DriverUnderTest } from '../testing/driver-under-test.js';
 import { EXAMPLE_ALLOC } from '../testing/example-task.js';
 
-const STRICT = { allow_foreign_namespaces: false, allow_unconfined: false, pids_limit: 100 };
+const STRICT = { pids_limit: 100 };
 const OTHER = 'db-5e8a1f2c-0000-4000-8000-000000000002';
 const DRIVERS = ['docker', 'podman'];
 
@@ -19,10 +19,10 @@ function configure(driver: string, plugin: Fields): Promise<DriverUnderTest> {
   return subject.configure(driver, plugin);
 }
 
-/** Starts a task with the default of a permission, and then without the permission. @returns the refusal */
+/** Starts a task with a permission, and then with its default. @returns the refusal */
 async function startWithout(permission: string, driver: string, task: Fields): Promise<unknown> {
-  await (await configure(driver, { allow_privileged: true })).start(task);
-  const strict = await configure(driver, { allow_privileged: true, [permission]: false });
+  await (await configure(driver, { allow_privileged: true, [permission]: true })).start(task);
+  const strict = await configure(driver, { allow_privileged: true });
   return strict.start(task);
 }
 
@@ -90,7 +90,7 @@ const LIMITS: readonly (readonly [plugin: Fields, task: Fields, limit: number])[
   [{}, {}, 4_096],
   [{}, { pids_limit: 0 }, 4_096],
   [{}, { pids_limit: -1 }, 4_096],
-  [{}, { pids_limit: 9_000 }, 9_000],
+  [{ pids_limit: 9_000 }, { pids_limit: 9_000 }, 9_000],
   [{ pids_limit: 100 }, { pids_limit: -1 }, 100],
   [{ pids_limit: 100 }, { pids_limit: 7 }, 7],
   [{ pids_limit: 0 }, {}, -1],
@@ -115,4 +115,8 @@ test.each(DRIVERS)('%s: a strict node shows its settings, and refuses a higher p
     [`driver.${driver}.unconfined.enabled`]: '0',
   });
   await expect(subject.start({ pids_limit: 101 })).rejects.toThrow('pids_limit cannot be greater');
+});
+
+test.each(DRIVERS)('%s: by default, a task cannot raise its process limit', async (driver) => {
+  await expect((await configure(driver, {})).start({ pids_limit: 9_000 })).rejects.toThrow('set pids_limit = 9000');
 });

@@ -21,7 +21,7 @@ const CONFINED: readonly RegExp[] = [
  * @throws DRIVER_START_REFUSED for what the plugin's settings do not allow
  */
 export function requireIsolation(settings: TaskSettings, plugin: PluginSettings, allocId: string): void {
-  if (plugin.allowForeignNamespaces === false) {
+  if (!plugin.allowForeignNamespaces) {
     const modes = {
       network: settings.networkMode,
       PID: settings.pidMode,
@@ -33,15 +33,17 @@ export function requireIsolation(settings: TaskSettings, plugin: PluginSettings,
     for (const [kind, mode] of Object.entries(modes)) {
       if (!isForeign(mode, allocId)) continue;
       throw startRefused(
-        `the ${kind} namespace ${JSON.stringify(mode)} needs allow_foreign_namespaces in the plugin, ` +
+        `the ${kind} namespace ${JSON.stringify(mode)} needs allow_foreign_namespaces = true in the node's plugin, ` +
           'because it does not name a container of this allocation',
       );
     }
   }
-  if (plugin.allowUnconfined === false) {
+  if (!plugin.allowUnconfined) {
     const option = settings.securityOpt.find((each) => !CONFINED.some((pattern) => pattern.test(each)));
     if (option !== undefined) {
-      throw startRefused(`the security option ${JSON.stringify(option)} needs allow_unconfined in the plugin`);
+      throw startRefused(
+        `the security option ${JSON.stringify(option)} needs allow_unconfined = true in the node's plugin`,
+      );
     }
   }
 }

@@ -1,4 +1,3 @@
-import { DEFAULT_PIDS_LIMIT } from '@steppe/client/internal';
 import type { TaskResources } from '@steppe/domain';
 import { startRefused } from '../errors.js';
 import type { EngineAbilities } from '../fingerprint/engine-abilities.js';
@@ -92,15 +91,17 @@ export const ulimits = (limits: Readonly<Record<string, string>>): readonly obje
     return { Name: name, Soft: Number(soft), Hard: Number(hard) };
   });
 
-/** The limit on processes, where 0 means unset and -1 means none. @throws DRIVER_START_REFUSED */
+/** The limit on processes, where -1 means none, and a task's 0 means unset. @throws DRIVER_START_REFUSED */
 export function pidsLimit(
   ofTask: number,
   ofPlugin: number,
 ): { readonly limit: number; readonly warnings: readonly string[] } {
   if (ofPlugin > 0 && ofTask > ofPlugin) {
-    throw startRefused(`pids_limit cannot be greater than nomad plugin config pids_limit: ${ofPlugin}`);
+    throw startRefused(
+      `pids_limit cannot be greater than nomad plugin config pids_limit: ${ofPlugin}; set pids_limit = ${ofTask} in the node's plugin`,
+    );
   }
-  const limit = ofTask > 0 ? ofTask : ofPlugin || DEFAULT_PIDS_LIMIT;
+  const limit = ofTask > 0 ? ofTask : ofPlugin;
   const warning = `pids_limit = ${ofTask} has no effect; this node limits the container to ${limit} processes`;
   return { limit, warnings: ofTask < 0 && limit > 0 ? [warning] : [] };
 }

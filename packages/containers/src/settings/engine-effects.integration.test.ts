@@ -175,6 +175,7 @@ test.each([
   ['options', { 'docker.cleanup.image.delay': '7s' }, 1],
   ['options', { 'docker.cleanup.image.delay': '7s', 'docker.cleanup.image': 'false' }, 0],
 ])('%s: with %j, an unused image is removed %i times', async (driver, plugin, times) => {
+  subject.engine.hasImages = false;
   const running = await (await subject.configure(driver, plugin)).start();
   subject.engine.end('container1', 0);
   await running.exit;

@@ -23,7 +23,10 @@ export class DriverUnderTest {
     return this.#driver;
   }
 
-  /** @param name - `options` for the driver `docker` with `client.options` instead of a `plugin` block */
+  /**
+   * Shares the engine's images, unless `config` has the key `shared_images`.
+   * @param name - `options` for the driver `docker` with `client.options` instead of a `plugin` block
+   */
   async configure(name: string, config: Readonly<Record<string, unknown>> = {}): Promise<this> {
     const { endpoint } = this.engine.endpoint === '' ? await this.engine.start() : this.engine;
     const deps = { clock: this.clock, logger: this.logger };
@@ -32,7 +35,7 @@ export class DriverUnderTest {
         ? configOfOptions({ 'docker.endpoint': endpoint, ...config })
         : { [name === 'podman' ? 'socket_path' : 'endpoint']: endpoint, ...config };
     this.#driver = (name === 'podman' ? podmanDriver : dockerDriver)(
-      { config: all, environment: {}, stateFolder: this.directory },
+      { config: { shared_images: ['*'], ...all }, environment: {}, stateFolder: this.directory },
       deps,
     );
     return this;

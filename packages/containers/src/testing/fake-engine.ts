@@ -38,6 +38,8 @@ export class FakeEngine {
   /** When the containers were created, Unix milliseconds. */
   createdMs = 0;
   isPodman = false;
+  /** Whether the engine has an image under every name. A pull makes it so. */
+  hasImages = true;
   /** Addresses of containers by network. */
   networks: Readonly<Record<string, { readonly IPAddress: string }>> = { podman: { IPAddress: '10.88.0.5' } };
   #server: EngineServer | undefined;
@@ -123,7 +125,8 @@ export class FakeEngine {
     const parameters = new URLSearchParams(query);
     const [, kind = '', id = '', action = ''] = path.split('/');
     if (kind === 'images') {
-      reply(answer, 200, method === 'GET' ? { Id: IMAGE_ID } : undefined);
+      this.hasImages ||= method === 'POST';
+      reply(answer, this.hasImages ? 200 : 404, method === 'GET' ? { Id: IMAGE_ID } : undefined);
     } else if (path === '/containers/create') {
       const name = parameters.get('name') ?? '';
       if ([...this.containers.values()].some((container) => container.name === name)) {

@@ -8,7 +8,10 @@ import { Catalog } from './catalog.js';
 import { AccessDenied, type BlockingRead } from './service-source.js';
 
 /** A catalog of the namespaces `a` and `b`. @param services - the address of each `namespace/name` */
-function create(services: Record<string, string>, shareShortNames = true) {
+function create(
+  services: Record<string, string>,
+  settings: { readonly shareShortNames?: boolean } = { shareShortNames: true },
+) {
   const clock = new SimClock();
   const logger = new RecordingLogger();
   const servers = { reads: 0, waiting: 0, failure: undefined as Error | 'silent' | undefined };
@@ -39,7 +42,7 @@ function create(services: Record<string, string>, shareShortNames = true) {
     random: new SeededRandom(1),
     logger,
     metrics: noMetrics,
-    shareShortNames,
+    ...settings,
   });
   const change = async (apply: () => void): Promise<void> => {
     apply();
@@ -61,22 +64,11 @@ test('the first namespace with a name answers, in any case, and no other namespa
 
 test('without share_short_names, no other namespace takes a name of the first, even while that has no instance', async () => {
   const services: Record<string, string> = { 'a/db': '1', 'b/db': '2' };
-  const { change, find, logger } = create(services, false);
+  const { change, find, logger } = create(services, {});
   expect(await find('db')).toEqual(['1']);
   await change(() => delete services['a/db']);
-  expect([await find('db'), await find('db', 'b'), logger.lines]).toEqual([[], ['2'], []]);
-});
-
-test('warns once when a namespace takes over the short name of a service', async () => {
-  const services: Record<string, string> = { 'a/web': '1', 'b/db': '2' };
-  const { change, find, logger } = create(services);
-  await find('db');
-  expect(logger.lines).toEqual([]);
-  await change(() => (services['a/DB'] = '3'));
-  await change(() => (services['b/cache'] = '4'));
-  expect(logger.lines).toMatchObject([
-    { level: 'warn', fields: { service: 'db', namespace: 'b', answering_namespace: 'a' } },
-  ]);
+  expect([await find('db'), await find('db', 'b')]).toEqual([[], ['2']]);
+  expect(logger.messages('warn')).toEqual([expect.stringContaining('share_short_names = true')]);
 });
 
 test('only the first lookup of a service reads it, and changes arrive by themselves', async () => {

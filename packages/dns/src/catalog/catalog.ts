@@ -21,7 +21,7 @@ const DENIED =
 
 export interface CatalogDeps {
   readonly source: ServiceSource;
-  /** Default: true. Otherwise names without a namespace belong to the first. */
+  /** Default: false, so that names without a namespace belong to the first. */
   readonly shareShortNames?: boolean;
   /** Whether the agent already reports that it reaches no server. */
   readonly isDisconnected?: () => boolean;
@@ -54,8 +54,6 @@ export class Catalog {
   readonly #entries = new LRUCache<string, Entry>({ max: MAX_WATCHED, dispose: ({ watch }) => watch.stop() });
   readonly #sweep: Timer;
   readonly #limitedLogger: Logger;
-  /** The services, as `namespace/name`, whose short name an earlier namespace has too. */
-  #shadowed: ReadonlySet<string> = new Set();
   #mirror: CatalogMirror | undefined;
   #changes: readonly Watch<unknown>[] | undefined;
   #isStopped = false;
@@ -84,7 +82,9 @@ export class Catalog {
       const spellings = names.value.get(name);
       if (spellings !== undefined)
         return this.#collectInstances(spellings.map((each) => this.#ensureWatch(namespace, each)));
-      if (this.#deps.shareShortNames === false) break;
+      if (this.#deps.shareShortNames === true) continue;
+      if (only === undefined) this.#explainUnshared(name);
+      break;
     }
     return [];
   }
@@ -152,7 +152,6 @@ export class Catalog {
       logger.faults?.set(`dns/${namespace}`, isDenied ? DENIED : isOutage ? 'DNS cannot read services' : undefined);
       if (isDenied) this.#mirror?.setNames(namespace, undefined);
       hasRead ||= next === undefined;
-      if (next === undefined && this.#deps.shareShortNames !== false) this.#warnAboutShadowed();
     };
     return new Watch(
       async (read) => {
@@ -191,22 +190,14 @@ export class Catalog {
     return watch;
   }
 
-  #warnAboutShadowed(): void {
-    const shadowed = new Set<string>();
-    for (const [namespace, names] of this.#namespaces.slice(1)) {
-      for (const service of names.value?.keys() ?? []) {
-        const first = this.#namespaces.find(([, { value }]) => value?.has(service) === true)?.[0];
-        if (first === namespace) continue;
-        const key = `${namespace}/${service}`;
-        shadowed.add(key);
-        if (this.#shadowed.has(key)) continue;
-        this.#limitedLogger.warn(
-          'another namespace answers for the short DNS name of a service; use NAME.service.NAMESPACE.ns.DOMAIN',
-          { service, namespace, answering_namespace: first },
-        );
-      }
-    }
-    this.#shadowed = shadowed;
+  /** A DNS reply has no room for the remedy. */
+  #explainUnshared(service: string): void {
+    const [namespace] = this.#namespaces.find(([, { value }]) => value?.has(service) === true) ?? [];
+    if (namespace === undefined) return;
+    this.#limitedLogger.warn(
+      'short DNS names belong to the first namespace; use NAME.service.NAMESPACE.ns.DOMAIN, or set dns { share_short_names = true }',
+      { service, namespace },
+    );
   }
 
   #ensureWatch(namespace: string, name: string): Watch<readonly Instance[]> {

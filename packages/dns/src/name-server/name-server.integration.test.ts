@@ -49,8 +49,8 @@ test('a service is sent only when its version or the agent has changed, or the a
 });
 
 test.each([
-  [undefined, ['A 10.0.0.2']],
-  [false, []],
+  [true, ['A 10.0.0.2']],
+  [undefined, []],
 ])('without an agent, the copy follows share_short_names = %s', async (shareShortNames, answers) => {
   const deps = { clock: new SimClock(), random: new SeededRandom(1) };
   const endpoint = { host: ownLoopbackHost(), port: 8_653 };

@@ -99,7 +99,7 @@ export class NameServer {
   }
 
   async #lookUp(name: string, only: string | undefined): Promise<Found> {
-    const { namespaces = [], shareShortNames = true } = this.#settings ?? {};
+    const { namespaces = [], shareShortNames = false } = this.#settings ?? {};
     const matching = namespaces.filter((each) => only === undefined || each.toLowerCase() === only);
     const copied = (): Found =>
       only !== undefined && isIngress(only, name)

@@ -235,7 +235,6 @@ export {
   COPY_REFUSAL,
   KEPT_DATA_NOTICE,
   MISSING_VOLUMES_NOTICE,
-  RECREATED_VOLUMES_NOTICE,
   SERVER_COPY_REFUSAL,
 } from '../node/node-notices.js';
 export { INNER_ADDRESS_TAG, OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, outerEndpoint } from '../node/outer-address.js';

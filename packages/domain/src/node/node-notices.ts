@@ -2,7 +2,6 @@
 export const KEPT_DATA_NOTICE = 'It keeps the data of allocations that the servers do not know';
 export const COPY_NOTICE = 'A copy of this node is held back';
 export const MISSING_VOLUMES_NOTICE = 'It lacks the directories of host volumes';
-export const RECREATED_VOLUMES_NOTICE = 'It has replaced missing directories of host volumes with empty ones';
 
 /** Begins the refusal of a machine whose node is in use. */
 export const COPY_REFUSAL = 'another machine runs as this node';

@@ -55,19 +55,14 @@ export const taskFilesModule = new ContainerModule(({ bind }) => {
   provide(
     bind(AllocationHook),
     {
-      config: AgentConfig,
       providers: many(SecretProvider),
       programs: SecretPrograms,
       store: optional(SecretStore),
       clock: Clock,
       random: Random,
     },
-    ({ config, providers, programs, ...deps }) =>
-      new SecretsHook({
-        ...deps,
-        providers: new SecretProviders(providers, programs),
-        restartsOnExpiry: (config.client.options['secret.restart_on_expiry'] ?? 'false') !== 'false',
-      }),
+    ({ providers, programs, ...deps }) =>
+      new SecretsHook({ ...deps, providers: new SecretProviders(providers, programs) }),
   );
   provide(
     bind(Fingerprinter),
@@ -88,14 +83,11 @@ function bindSecretPrograms(bind: Bind): void {
       const plugins = client.commonPluginDir || (dataDir && join(dataDir, 'common_plugins'));
       // Jobs mean the built-in provider by `vault`, also on a node without Vault.
       const taken = ['vault', ...others.map(({ name }) => name)];
-      const { 'secret_programs.check_owner': check = 'false', 'secret_programs.env.allowlist': allowlist } =
-        client.options;
       return new SecretPrograms(
         {
           directory: plugins === '' ? undefined : resolve(plugins, 'secrets'),
           taken,
-          checksOwner: check !== 'false',
-          variables: allowlist?.split(',').map((name) => name.trim()),
+          variables: client.options['secret_programs.env.allowlist']?.split(',').map((name) => name.trim()),
         },
         deps,
       );

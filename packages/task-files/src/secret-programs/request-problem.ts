@@ -24,12 +24,9 @@ const IS_RESERVED = new RegExp(`^(?:${RESERVED.join(' ').replaceAll(' ', '|').re
 
 /**
  * Why a request cannot be passed to a program; `undefined` if it can. Quotes no value.
- * @param allowlist - patterns of names; without it, all that are not reserved
+ * @param allowlist - patterns of names
  */
-export function requestProblem(
-  { path, parameters }: SecretRequest,
-  allowlist: readonly string[] = ['*'],
-): string | undefined {
+export function requestProblem({ path, parameters }: SecretRequest, allowlist: readonly string[]): string | undefined {
   if (path.startsWith('-')) return 'the path must not begin with "-", which the program could take for an option';
   if ([path, ...Object.values(parameters)].some((text) => text.includes('\0'))) {
     return 'the path and the variables must not contain a null character';

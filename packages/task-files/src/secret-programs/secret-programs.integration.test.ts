@@ -19,7 +19,7 @@ class Node {
   readonly clock = new SimClock();
   readonly logger = new RecordingLogger();
   readonly programs = new SecretPrograms(
-    { directory: this.directory, taken: ['nomad'], checksOwner: true, variables: ['REGION', 'path'] },
+    { directory: this.directory, taken: ['nomad'], variables: ['REGION', 'path'] },
     this,
   );
 
@@ -153,14 +153,21 @@ test('a fingerprint adds to the allowlist, but no reserved variable', async () =
   await expect(node.read({ parameters: { LD_PRELOAD: 'x' } })).rejects.toThrow('may not set');
 });
 
-test('a program is refused as soon as a group can replace it, or gets a warning without the check', async () => {
+test('a program is refused as soon as a group can replace it', async () => {
   const node = new Node().add('mine', `echo '{"result": {}}'`);
   await node.read();
   chmodSync(node.directory, 0o775);
   await expect(node.read()).rejects.toThrow(`other users can write to ${node.directory}`);
   const { attributes } = await new SecretPrograms({ directory: node.directory, taken: [] }, node).fingerprint();
-  expect(attributes).toEqual({ 'plugins.secrets.mine.version': '0.1.0', 'secret_programs.unrestricted': 'true' });
-  expect(node.logger.messages('warn')).toEqual(['another user can replace a secret provider']);
+  expect(attributes).toEqual({});
+  expect(node.logger.messages('warn')).toEqual(['ignoring secret provider']);
+});
+
+test('by default, a job may pass no variable to a program', async () => {
+  const node = new Node().add('mine', `echo '{"result": {}}'`);
+  const programs = new SecretPrograms({ directory: node.directory, taken: [] }, node);
+  await programs.fingerprint();
+  await expect(programs.find('mine', { path: 'a', parameters: { REGION: 'x' } })).rejects.toThrow('env.allowlist');
 });
 
 const testAsRoot = skipUnless(test, process.getuid?.() === 0, 'needs root');

@@ -15,16 +15,12 @@ const MAX_PROGRAMS = 32;
 /** Below the node's limit for a fingerprinter, so that one program that hangs does not hide the others. */
 const FINGERPRINT_MS = 8_000;
 const [EXECUTABLE, WRITABLE_BY_ALL] = [0o111, 0o002];
-/** The attribute of a node that runs a program without the check of its owner, or without an allowlist. */
-const UNRESTRICTED = 'secret_programs.unrestricted';
 
 export interface SecretProgramsOptions {
   /** `secrets` below `client.common_plugin_dir`; `undefined` for an agent without one. */
   readonly directory: string | undefined;
   /** The names of the other providers. */
   readonly taken: readonly string[];
-  /** Whether a program that another user can replace is refused. Otherwise it causes a warning. */
-  readonly checksOwner?: boolean;
   /** The variables that jobs may pass to every program. */
   readonly variables?: readonly string[] | undefined;
 }
@@ -49,9 +45,6 @@ export class SecretPrograms implements Fingerprinter {
   async fingerprint(): Promise<Fingerprint> {
     const providers = await this.#ensureProviders();
     const attributes = Object.fromEntries([...providers].map(([name, { version }]) => [attributeOf(name), version]));
-    const isRestricted = (provider: ProgramProvider): boolean =>
-      this.#options.checksOwner === true && this.#allowlistOf(provider) !== undefined;
-    if (![...providers.values()].every(isRestricted)) attributes[UNRESTRICTED] = 'true';
     for (const name of Object.keys(attributes)) this.#reported.add(name);
     return { attributes, removed: [...this.#reported].filter((name) => !(name in attributes)) };
   }
@@ -73,14 +66,10 @@ export class SecretPrograms implements Fingerprinter {
     // Without a fingerprint, `fingerprint.denylist` has turned the programs off.
     const provider = (await this.#providers)?.get(name);
     if (provider === undefined) return undefined;
-    const problem = (await import('./request-problem.js')).requestProblem(request, this.#allowlistOf(provider));
+    const allowlist = [...(provider.variables ?? []), ...(this.#options.variables ?? [])];
+    const problem = (await import('./request-problem.js')).requestProblem(request, allowlist);
     if (problem !== undefined) throw new InvalidCall(`provider ${JSON.stringify(name)}: ${problem}`);
     return provider;
-  }
-
-  #allowlistOf({ variables: own }: ProgramProvider): readonly string[] | undefined {
-    const { variables } = this.#options;
-    return own === undefined ? variables : [...own, ...(variables ?? [])];
   }
 
   #ensureProviders(): Promise<Providers> {
@@ -119,17 +108,10 @@ export class SecretPrograms implements Fingerprinter {
     if (!NAME.test(name)) throw new Error(`its name must match ${NAME.source}`);
     if (this.#options.taken.includes(name)) throw new Error('another provider has its name');
     const file = join(directory, name);
-    const [stats, parent] = await Promise.all([stat(file), stat(directory)]);
+    const stats = await stat(file);
     if (!stats.isFile() || (stats.mode & EXECUTABLE) === 0) throw new Error('it is not an executable file');
-    if (((stats.mode | parent.mode) & WRITABLE_BY_ALL) !== 0)
-      throw new Error('every user may change it or its directory');
-    const { checksOwner = false } = this.#options;
-    try {
-      checkOwner(file);
-    } catch (error) {
-      if (checksOwner) throw error;
-      this.#deps.logger.warn('another user can replace a secret provider', { file, error: errorMessage(error) });
-    }
+    if (((await stat(directory)).mode & WRITABLE_BY_ALL) !== 0) throw new Error('every user may change its directory');
+    checkOwner(file);
     const { loadProgramProvider } = await import('./program-provider.js');
     const provider = await raceDeadline({ clock: this.#deps.clock, timeoutMs: FINGERPRINT_MS }, (signal) =>
       loadProgramProvider(file, signal),
@@ -138,7 +120,7 @@ export class SecretPrograms implements Fingerprinter {
       ...provider,
       async read(request, call) {
         // The program may have been installed again since the scan.
-        if (checksOwner) checkOwner(file);
+        checkOwner(file);
         return provider.read(request, call);
       },
     };

@@ -5,8 +5,7 @@ import { TaskCaller } from '../calls/task-caller.js';
 import { TaskSecrets, type TaskSecretsDeps } from './task-secrets.js';
 import { VaultBlocks, type VaultBlocksDeps } from './vault-blocks.js';
 
-type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> &
-  Pick<VaultBlocksDeps, 'store' | 'restartsOnExpiry'>;
+type SecretsHookDeps = Pick<TaskSecretsDeps, 'providers' | 'clock' | 'random'> & Pick<VaultBlocksDeps, 'store'>;
 
 /** Concurrent reads of the node, of a namespace and of a job. */
 const MAX_READS = [128, 96, 32];

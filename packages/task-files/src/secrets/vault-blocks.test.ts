@@ -13,36 +13,31 @@ const EXPIRING: StoredSecret = {
 };
 
 test.each([
-  [false, ['running'], ['note']],
-  [true, ['running', 'running'], ['restart']],
-  [true, ['pending', 'running'], ['restart']],
-  [true, ['dead', 'running'], []],
-])(
-  'with secret.restart_on_expiry %s, an expiring secret of a task that is %j causes %j',
-  async (restartsOnExpiry, states, expected) => {
-    const [clock, root] = [new SimClock(), createTempDirectory()];
-    const seen: string[] = [];
-    let [state = ''] = states;
-    const blocks = new VaultBlocks({
-      restartsOnExpiry,
-      clock,
-      allocationId: 'alloc',
-      inTurn: (send) => send(),
-      store: { open: () => EXPIRING },
-      task: {
-        name: 'web',
-        folders: () => ({ root, local: root, secrets: root, shared: root, logs: root }),
-        state: () => ({ ...TASK_STATE_WIRE.empty, state }),
-        note: () => void seen.push('note'),
-        rollingRestart: async () => {
-          if (state !== 'running') throw new Error('the task is not running');
-          seen.push('restart');
-          return 'restarted';
-        },
+  [['running', 'running'], ['restart']],
+  [['pending', 'running'], ['restart']],
+  [['dead', 'running'], []],
+])('an expiring secret of a task that is %j causes %j', async (states, expected) => {
+  const [clock, root] = [new SimClock(), createTempDirectory()];
+  const seen: string[] = [];
+  let [state = ''] = states;
+  const blocks = new VaultBlocks({
+    clock,
+    allocationId: 'alloc',
+    inTurn: (send) => send(),
+    store: { open: () => EXPIRING },
+    task: {
+      name: 'web',
+      folders: () => ({ root, local: root, secrets: root, shared: root, logs: root }),
+      state: () => ({ ...TASK_STATE_WIRE.empty, state }),
+      note: () => void seen.push('note'),
+      rollingRestart: async () => {
+        if (state !== 'running') throw new Error('the task is not running');
+        seen.push('restart');
+        return 'restarted';
       },
-    });
-    blocks.renew('db', { path: 'database/creds/shop', parameters: {} });
-    for (state of states) await clock.advance(60_000);
-    expect(seen).toEqual(expected);
-  },
-);
+    },
+  });
+  blocks.renew('db', { path: 'database/creds/shop', parameters: {} });
+  for (state of states) await clock.advance(60_000);
+  expect(seen).toEqual(expected);
+});

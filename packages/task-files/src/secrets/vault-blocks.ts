@@ -10,8 +10,6 @@ export interface VaultBlocksDeps extends Pick<StoreTask, 'allocationId' | 'inTur
   /** `undefined` if the node has no Vault. */
   readonly store: SecretStore | undefined;
   readonly task: Pick<TaskHookContext, 'name' | 'folders' | 'note' | 'state' | 'rollingRestart'>;
-  /** The client option `secret.restart_on_expiry`. */
-  readonly restartsOnExpiry?: boolean;
   readonly clock: Clock;
 }
 
@@ -82,15 +80,9 @@ export class VaultBlocks {
 
   async #renewUntilEnding(name: string, secret: StoredSecret, signal: AbortSignal): Promise<void> {
     if (!(await secret.renew(signal)) || signal.aborted) return;
-    if (this.#deps.restartsOnExpiry === true) return this.#restart(name, signal);
-    const text = `Secret "${name}" is expiring and cannot be renewed; a restart of the task reads a new one`;
-    this.#deps.task.note({ ...TASK_EVENTS.template(text), type: 'Secret' });
-  }
-
-  /** A task that is still starting has the old secret too, but can only be restarted once it runs. */
-  async #restart(name: string, signal: AbortSignal): Promise<void> {
     const { clock, task } = this.#deps;
     const cause = TASK_EVENTS.restartSignaled(`Secret "${name}" is expiring and cannot be renewed`);
+    // A task that is still starting has the old secret too, but can only be restarted once it runs.
     while (!signal.aborted && task.state().state !== 'dead') {
       try {
         await task.rollingRestart(cause);

@@ -2,7 +2,6 @@ import { AGENT_CHECKS } from './agent-checks.js';
 import { APP_CHECK } from './app-check.js';
 import { BACKUP_CHECK } from './backup-check.js';
 import type { Check } from './check.js';
-import { CONFINEMENT_CHECK } from './confinement-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
 import { DOMAIN_CHECK } from './domain-check.js';
 import { EXPOSURE_CHECKS } from './exposure-checks.js';
@@ -27,7 +26,6 @@ export const CHECKS: readonly Check[] = [
   ...EXTENSION_CHECKS,
   ...AGENT_CHECKS,
   ...SECURITY_CHECKS,
-  CONFINEMENT_CHECK,
   ISOLATION_CHECK,
   ...EXPOSURE_CHECKS,
   UNHEARD_CHECK,

@@ -47,6 +47,10 @@ const ADVICE: ReadonlyMap<string, Advice> = new Map(
       cause: 'It has no sandbox for exec, java and node tasks',
       remedy: 'Remove that cause, and restart its agent.',
     },
+    NO_SECCOMP: {
+      cause: 'It cannot load a seccomp filter for sandboxed tasks',
+      remedy: 'On x64 and arm64, install perl, and restart its agent.',
+    },
     CHROOT_KEPT: {
       cause: 'Its sandboxed tasks cannot drop the capability sys_chroot',
       remedy: 'Add /usr/bin/setpriv and its libraries to chroot_env, and restart its agent.',

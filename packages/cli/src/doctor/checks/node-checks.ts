@@ -1,12 +1,6 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import {
-  COPY_NOTICE,
-  DISK_PRESSURE_PREFIX,
-  KEPT_DATA_NOTICE,
-  MISSING_VOLUMES_NOTICE,
-  RECREATED_VOLUMES_NOTICE,
-} from '@steppe/domain/internal';
+import { COPY_NOTICE, DISK_PRESSURE_PREFIX, KEPT_DATA_NOTICE, MISSING_VOLUMES_NOTICE } from '@steppe/domain/internal';
 import { shorten } from '@steppe/values';
 import { hasLeft, nodeSubject } from '../facts/region-facts.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
@@ -40,8 +34,6 @@ const DISKS = {
   kept: "The log of its agent names the directories. Copy what you need, and remove them with `steppe operator api -X PUT '/v1/client/gc?node_id='NODE_ID`.",
   'missing-volume':
     'The log of its agent names the paths. Mount their disk or restore them from a backup, or create empty directories to continue without the data. The node notices that by itself.',
-  'recreated-volume':
-    'The log of its agent names the paths. If you need the data, stop the jobs that use them and restore it. Set `client { hold_host_volumes = true }` to make such volumes wait, and restart the agent, which ends this warning.',
 };
 const DRIVERS = {
   unhealthy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',
@@ -141,7 +133,6 @@ const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<key
   StatusDescription.split('; ').flatMap((cause): readonly Problem<keyof typeof DISKS>[] => {
     if (cause.startsWith(COPY_NOTICE)) return [{ kind: 'copied', severity: 'warning', cause }];
     if (cause.startsWith(MISSING_VOLUMES_NOTICE)) return [{ kind: 'missing-volume', severity: 'warning', cause }];
-    if (cause.startsWith(RECREATED_VOLUMES_NOTICE)) return [{ kind: 'recreated-volume', severity: 'warning', cause }];
     return cause === KEPT_DATA_NOTICE ? [{ kind: 'kept', severity: 'info', cause }] : [];
   });
 

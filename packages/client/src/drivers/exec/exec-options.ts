@@ -20,7 +20,7 @@ export interface ExecOptions {
   readonly hiddenPaths?: readonly string[];
   /** Default: none. */
   readonly deniedIds?: DeniedIds;
-  /** The seccomp filter of tasks; default: `default`. */
+  /** The seccomp filter of tasks; default: `strict`. */
   readonly seccomp?: 'default' | 'strict' | 'off';
 }
 
@@ -48,7 +48,7 @@ export function execOptions(config: Readonly<Record<string, unknown>> = {}): Exe
     pidMode: namespaceMode(settings, 'default_pid_mode', 'private'),
     ipcMode: namespaceMode(settings, 'default_ipc_mode', 'private'),
     deniedIds: deniedIds(settings),
-    seccomp: settings.oneOf('seccomp', ['default', 'strict', 'off'], 'default'),
+    seccomp: settings.oneOf('seccomp', ['default', 'strict', 'off'], 'strict'),
   };
 }
 

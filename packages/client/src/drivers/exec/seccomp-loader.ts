@@ -23,7 +23,7 @@ export class SeccompLoader {
   /** Only success is remembered, so that a transient failure does not turn the filter off for good. */
   #canLoad = false;
 
-  constructor(mode: SeccompMode = 'default') {
+  constructor(mode: SeccompMode = 'strict') {
     this.#mode = mode;
   }
 

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { SystemClock } from '@steppe/runtime';
 import { NodeDriver } from '../node-driver.js';
-import { nodeDriverOptions } from './node-options.js';
+import { ISOLATION_MODES, nodeDriverOptions } from './node-options.js';
 
 /** Without cgroups, the driver has no sandbox. */
 const fingerprint = (config = {}) =>
@@ -12,12 +12,14 @@ test.each([[[]], [['sandbox', 'proces']], ['sandbox']])('allowed_isolation = %j 
 });
 
 test('a node publishes only the modes that work', async () => {
-  expect((await fingerprint()).attributes['driver.node.isolation']).toBe('process,thread');
+  expect((await fingerprint({ allowed_isolation: ISOLATION_MODES })).attributes['driver.node.isolation']).toBe(
+    'process,thread',
+  );
 });
 
-test('a node that allows only the sandbox, and cannot build one, says why it has no driver', async () => {
-  expect(await fingerprint({ allowed_isolation: ['sandbox'] })).toMatchObject({
+test('by default, a node that cannot build a sandbox has no driver, and names the line that gives it one', async () => {
+  expect(await fingerprint()).toMatchObject({
     detected: false,
-    healthDescription: expect.stringMatching(/allowed_isolation.*cgroups/),
+    healthDescription: expect.stringMatching(/allowed_isolation = \["process", "sandbox"\].*cgroups/),
   });
 });

@@ -87,5 +87,6 @@ function findModule(config: DriverConfig, root: TaskRoot): string {
     const path = findInRoot(`${name}${suffix}`, root)?.path;
     if (path !== undefined) return path.slice(0, path.length - suffix.length) || '/';
   }
-  throw config.invalid('module', NOT_FOUND);
+  const remedy = `a file of the node needs isolation = "process", and that mode in allowed_isolation of the node's plugin "node"`;
+  throw config.invalid('module', posix.isAbsolute(config.text('module')) ? `${NOT_FOUND}; ${remedy}` : NOT_FOUND);
 }

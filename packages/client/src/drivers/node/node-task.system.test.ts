@@ -13,6 +13,7 @@ import type { RunningTask } from '../task-driver.js';
 
 const pathOf = (path: string): string => fileURLToPath(new URL(`../../../${path}`, import.meta.url));
 const driver = new NodeDriver({
+  options: { allowedIsolation: ['process', 'thread', 'sandbox'] },
   clock: new SystemClock(),
   programs: {
     supervisor: pathOf('dist/drivers/supervisor/task-supervisor.js'),

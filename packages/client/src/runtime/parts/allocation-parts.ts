@@ -117,7 +117,6 @@ export function createAllocations(parts: AllocationParts): Allocations {
       // Allocations are restored and started only after the node has been fingerprinted.
       node: () => localNode.registration as NodeRegistration,
       host: visibleHostEnvironment(environment, denylist('env', lists), listOption(lists, 'env.allowlist')),
-      holdHostVolumes: options.holdHostVolumes === true,
       deniedUsers: new DeniedUsers({
         users: denylist('user', lists),
         drivers: listOption(lists, 'user.checked_drivers'),

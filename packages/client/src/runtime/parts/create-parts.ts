@@ -112,7 +112,6 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
       link: volumeLink,
       plugins: [new MkdirPlugin(storage.volumesRoot)],
       file: storage.statePath('volumes.json'),
-      holds: options.holdHostVolumes,
     });
   const disk = {
     usage: () => hostMeter.allocDisk(),

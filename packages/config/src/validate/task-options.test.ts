@@ -19,3 +19,12 @@ test('ordinary values get none', () => {
   const options = '"alloc_dir.mounts" = false\n"user.checked_drivers" = "docker, exec"\n"env.denylist" = "A"';
   expect(warningsOf(`options {\n${options}\n}\nchroot_env {\n"/srv" = "/"\n"/opt" = "/localized"\n}`)).toEqual([]);
 });
+
+test.each([
+  'hold_host_volumes = %',
+  'options { "secret.restart_on_expiry" = "%" }',
+  'options { "secret_programs.check_owner" = "%" }',
+])('%s can only be true', (settings) => {
+  expect(warningsOf(settings.replace('%', 'true'))).toEqual([]);
+  expect(() => warningsOf(settings.replace('%', 'false'))).toThrow('can only be true');
+});

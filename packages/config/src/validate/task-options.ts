@@ -7,12 +7,7 @@ const OWN_DIRECTORY = /^\/(alloc|local|secrets|tmp|proc|dev|sys)(\/|$)/;
 /** Warns about settings that restrict tasks less than their author probably expects. */
 export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConfig): readonly string[] {
   const warnings: string[] = [];
-  for (const key of [
-    'alloc_dir.mounts',
-    'secret_programs.check_owner',
-    'network.own_address',
-    'secret.restart_on_expiry',
-  ]) {
+  for (const key of ['alloc_dir.mounts', 'network.own_address']) {
     const { [key]: value = 'true' } = options;
     if (!['true', 'false'].includes(value))
       warnings.push(`${key} must be "true" or "false", so ${JSON.stringify(value)} counts as "true".`);
@@ -28,4 +23,20 @@ export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConf
     warnings.push(`The target ${JSON.stringify(target)} of chroot_env has no effect: each task has its own.`);
   }
   return warnings.map((warning) => `WARNING: ${warning}`);
+}
+
+/** The key and the message of a setting that tries to turn off a safeguard without a switch. */
+export function safeguardProblem({ client }: AgentConfig): readonly [string, string] | undefined {
+  const isOff = (option: string): boolean => client.options[option] === 'false';
+  const safeguards = [
+    ['hold_host_volumes', !client.holdHostVolumes, 'a host volume always waits for its missing directory'],
+    ['options.secret.restart_on_expiry', isOff('secret.restart_on_expiry'), 'a task never keeps an expired secret'],
+    [
+      'options.secret_programs.check_owner',
+      isOff('secret_programs.check_owner'),
+      "secret programs run as the agent's user",
+    ],
+  ] as const;
+  const [key, , reason] = safeguards.find(([, off]) => off) ?? [];
+  return key && [`client.${key}`, `client.${key} can only be true, because ${reason}; remove it`];
 }
