@@ -7621,6 +7621,16 @@ export interface Paths {
       }[];
     };
   };
+  '/v1/steppe/rule/{name}': {
+    /** Let servers work without an admission or placement rule that the region has had. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
   '/v1/system/gc': {
     /** Run garbage collection. */
     put: {
