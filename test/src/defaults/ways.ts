@@ -62,10 +62,10 @@ export const WAYS: readonly Way[] = [
     hasAcls: true,
     start: async (region) => {
       region.url = `https://${MACHINE}:4646`;
-      const joining = `steppe join -http-port=4656 ${MACHINE} $token`;
+      const joining = (flags = ''): string => `steppe join -http-port=4656 ${flags} ${MACHINE} $token`;
       await region.run(`${LINK}; steppe init -single
         token=$(steppe join-token create -role=client | grep -o 'steppe1-\\S*' | head -n 1)
-        ${joining} -no-start; ${addSharing()}; ${joining}`);
+        ${joining('-no-start')}; ${addSharing()}; ${joining()}`);
     },
   },
   {
