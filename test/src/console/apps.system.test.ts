@@ -5,7 +5,7 @@ import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { finished, runProgram, steppePath, type CommandResult } from '../kit/programs.js';
 import { setUpConsole } from './console-agent.js';
 import { PHONE } from './console-page.js';
-import { heading } from './page-actions.js';
+import { confirm, heading } from './page-actions.js';
 
 /** The console asks for what the user may see, and browsers report each refusal. */
 const expected = /status of 403/;
@@ -56,7 +56,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
         await page.getByRole('button', { name: 'Sign in' }).click();
         await use(page);
       },
-      { ...options, expected },
+      { expected, ...options },
     );
 
   test('names a missing ingress, and then its failed cron task, in both lists and on its page', () =>
@@ -104,6 +104,21 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
       await page.getByText(/1 (failed and )?was reverted/).waitFor();
       await page.getByText(/Error: broken/).waitFor();
     }));
+
+  test('reverts a stored value only after that is chosen', async () => {
+    writeFiles(project, FILES);
+    expect((await steppe(ci, 'app', 'env', 'set', '-detach', 'KEY=new')).code).toBe(0);
+    const use = async (page: Page): Promise<void> => {
+      const first = page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: 'Version 0' }) });
+      await confirm(first, 'Revert');
+      await first.getByText(/would undo the changes to the stored KEY/).waitFor();
+      await first.getByRole('button', { name: 'Revert' }).click();
+      await first.getByLabel(/Also undo the changes to the stored KEY/).check();
+      await first.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
+      await page.getByText('Reverted to version 0.').waitFor();
+    };
+    await visitAs(ci, 'jobs/shop@default/versions', use, { expected: /status of 40[03]/ });
+  });
 
   test.each([
     ['list-jobs', 'apps', /Your token does not allow this/],
