@@ -43,7 +43,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
     const root = await secretOf('/v1/acl/bootstrap');
     agent.token = root;
     await agent.waitForNodes(1);
-    const { text } = await steppe(root, 'connection', 'export', '-app=shop');
+    const { text } = await steppe(root, 'connection', 'export', '-app=shop', '-shared-namespace');
     ci = /"token": "(.+)"/.exec(text)?.[1] ?? text;
     expect(await deploy()).toEqual({ code: 0, text: expect.any(String) });
   });

@@ -99,7 +99,7 @@ skipUnless(
     await agent.bootstrapAcl();
     await agent.waitForNodes(1);
     const file = join(createTempDirectory(), 'ci.json');
-    await agent.command('connection export', '-app=shop', file);
+    await agent.command('connection export', '-app=shop', '-shared-namespace', file);
     env['STEPPE_CONNECTION'] = readFileSync(file, 'utf8');
     await installAsOnMac();
   });

@@ -29,7 +29,7 @@ async function deployAs(shop: Shop, commit: string, steppe: object = {}, lineage
   const files = { 'package.json': JSON.stringify({ name: 'shop', steppe }), 'server.js': `// ${crypto.randomUUID()}` };
   const app = await readApp(shop.api, 'shop');
   const build = await buildApp(shop.api, app, { directory: writeFiles(createTempDirectory(), files) });
-  await applyPlan(shop.api, planChange(app, { kind: 'code', build: { ...build, ...{ commit, lineage } } }), {
+  await applyPlan(shop.api, planChange(app, { kind: 'code', build: Object.assign(build, { commit, lineage }) }), {
     detach: true,
   });
   await shop.server.settle();
