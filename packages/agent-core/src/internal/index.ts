@@ -47,6 +47,8 @@ export {
   uninstallNode,
   type IsolationGap,
   decodeAllocRecord,
+  unresolvedInConfig,
+  unresolvedInText,
 } from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';

@@ -1,11 +1,10 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
-import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { unlessMissing } from '@steppe/api/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { readVersions, type AgentVersion } from '../shared/region-versions.js';
-import type { JobNote, RegionFacts } from './note.js';
+import type { JobNote } from './note.js';
 import { JOB_NOTES } from './notes.js';
-
-const PARALLEL_REQUESTS = 8;
+import { PARALLEL_REQUESTS, readRegionFacts } from './region-facts.js';
 
 export interface JobsCheck {
   /** The jobs that each note concerns. */
@@ -24,7 +23,7 @@ export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promis
     ({ Stop, ParentID }) => !Stop && !ParentID,
   );
   const concerned = new Map<JobNote, string[]>(JOB_NOTES.map((note) => [note, []]));
-  const region = await readRegion(client, options);
+  const region = await readRegionFacts(client, options);
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace }, options)).catch((error: unknown) => {
@@ -36,16 +35,6 @@ export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promis
       if (job !== undefined && note.applies(job, region)) names.push(`${namespace}/${id}`);
   });
   return { concerned, checked: stubs.length - denied, denied, versions };
-}
-
-async function readRegion(client: ApiClient, options: { signal: AbortSignal } | undefined): Promise<RegionFacts> {
-  const stubs = await unlessDenied(unlessMissing(client.get('/v1/nodes', {}, options)));
-  const nodes = await mapLimit(
-    (stubs ?? []).filter(({ Status }) => Status !== 'down'),
-    PARALLEL_REQUESTS,
-    async ({ ID: id }) => (await unlessMissing(client.get('/v1/node/{id}', { id }, options)))?.Attributes ?? {},
-  );
-  return { nodes: stubs && nodes };
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;

@@ -1,31 +1,112 @@
 // The notes about what safe defaults affect, beyond the settings of an agent.
-import { JOB_WIRE } from '@steppe/domain';
+import { unresolvedInConfig, unresolvedInText } from '@steppe/agent-core/internal';
+import { JOB_WIRE, type Job, type Task } from '@steppe/domain';
+import {
+  BACKUPS_NAMESPACE,
+  hostNetworkProblems,
+  isIngress,
+  isOwnNamespace,
+  listedLabels,
+  privateLabels,
+} from '@steppe/domain/internal';
 import { describeDefault } from '../defaults/safe-default.js';
-import { concernsJob, TASK_DEFAULTS, type TaskDefault } from '../defaults/task-defaults.js';
+import { concernsJob, TASK_DEFAULTS } from '../defaults/task-defaults.js';
 import type { JobNote, Machine, Note } from './note.js';
+import type { RegionFacts } from './region-facts.js';
 
-/** A node of 0.6.0 does not show whether it has chosen a setting, so only the check on its machine can stop the upgrade. */
-function noteOf(each: TaskDefault): JobNote {
-  const [attribute, values] = each.lacking;
-  return {
-    version: '0.7.0',
-    applies: (job, { nodes }) =>
-      nodes?.some((node) => values.test(node[attribute] ?? '')) !== false &&
-      concernsJob(each, JOB_WIRE.decode(job, 'Job')),
-    isGeneral: true,
-    needsAction: true,
-    text: `A task can fail at its next start, unless the configuration of its node has this setting. ${describeDefault(each)}`,
+type Test = (job: Job, region: RegionFacts) => boolean;
+
+const DECODED = new WeakMap<object, Job>();
+const OPENING =
+  'write meta { steppe_private_ports = "" } in the group, or deploy the app with -private-port=false of this version';
+
+const note = (test: Test, text: string): JobNote => ({
+  version: '0.7.0',
+  applies: (json, region) => {
+    const job = DECODED.get(json) ?? JOB_WIRE.decode(json, 'Job');
+    DECODED.set(json, job);
+    return test(job, region);
+  },
+  isGeneral: true,
+  needsAction: true,
+  text,
+});
+const obstacle = (test: Test, text: string): JobNote => ({ ...note(test, text), isObstacle: true });
+const ofTasks =
+  (test: (task: Task) => boolean): Test =>
+  ({ taskGroups }) =>
+    taskGroups.some(({ tasks }) => tasks.some(test));
+
+/** Takes for granted all that only a node knows. @param inherited - matches the names that the agent's variables may have */
+function hasUnresolved({ config, env, secrets, templates }: Task, inherited: RegExp): boolean {
+  const resolve = (name: string): string | undefined => {
+    const [scope, block] = name.split('.');
+    if (scope === 'secret') return secrets.some((each) => each.name === block) ? '' : undefined;
+    const isOfNode = /^(?:NOMAD_|VAULT_|(?:attr|node|meta|env)\.)/.test(name) || inherited.test(name);
+    return isOfNode || name in env || templates.some((each) => each.env) ? '' : undefined;
   };
+  const found = [
+    unresolvedInConfig(config, resolve),
+    ...Object.values(env).map((text) => unresolvedInText(text, resolve)),
+  ];
+  return found.some((each) => each !== undefined);
 }
 
-const OWN_NAMESPACE_NOTE: JobNote = {
-  version: '0.7.0',
-  applies: ({ Namespace = '' }) => ['steppe-ingress', 'steppe-notifications'].includes(Namespace),
-  isGeneral: true,
-  text: 'In the namespace of this job, a policy for namespace "*" now grants only list-jobs and read-job. Give those who need more a rule with its exact name.',
-};
+const UPPER_CASE = /^[A-Z][A-Z\d_]*$/;
 
-export const DEFAULT_NOTES: readonly JobNote[] = [...TASK_DEFAULTS.map(noteOf), OWN_NAMESPACE_NOTE];
+export const DEFAULT_NOTES: readonly JobNote[] = [
+  obstacle(
+    (job, { namespaces }) =>
+      hostNetworkProblems(
+        job,
+        namespaces.find(({ name }) => name === job.namespace),
+      ).length > 0,
+    'Its namespace bans the network mode "host", which a group without a network block uses, so the job can no longer be changed, scaled or launched. Add network { mode = "bridge" } and remove network_mode, or lift the ban.',
+  ),
+  obstacle(
+    (job, { served, unfiltered }) =>
+      unfiltered.has(`${job.namespace}/${job.id}`) &&
+      !isIngress(job.namespace, job.id) &&
+      job.taskGroups.some((group) => privateLabels(job, group, served.includes(job.namespace)).length > 0),
+    `It has private ports on a node that cannot close them, where it can no longer be placed. Run that agent as root, with nft and ip; or ${OPENING}.`,
+  ),
+  obstacle(
+    ofTasks((task) => hasUnresolved(task, UPPER_CASE)),
+    'A task does not start while a reference such as ${name} or ${secret.NAME.KEY} has no value. Define it; or, if that text is meant, write $$${name} in config.',
+  ),
+  note(
+    ofTasks((task) => hasUnresolved(task, /^(?:PATH|HOME)$/) && !hasUnresolved(task, UPPER_CASE)),
+    'The config of a task refers to a variable of the agent. The task does not start unless the node lists that in client { options { "env.allowlist" = "PATH,HOME,LANG,NAME" } }.',
+  ),
+  // A node of 0.6.0 does not show whether it has chosen a setting, so only the check on its machine can stop the upgrade.
+  ...TASK_DEFAULTS.map((each) =>
+    note(
+      (job, { nodes }) =>
+        concernsJob(each, job) && nodes?.some((node) => each.lacking[1].test(node[each.lacking[0]] ?? '')) !== false,
+      `A task can fail at its next start, unless the configuration of its node has this setting. ${describeDefault(each)}`,
+    ),
+  ),
+  note(
+    (job, { served }) =>
+      job.taskGroups.some(
+        (group) => privateLabels(job, group, served.includes(job.namespace)).length > listedLabels(job, group).length,
+      ),
+    `An upgraded node closes the ports behind the ingress to hosts outside the region. If such hosts call them directly, ${OPENING}.`,
+  ),
+  note(
+    ({ taskGroups }) =>
+      taskGroups.some(({ volumes }) => Object.values(volumes).some((each) => each.mountOptions?.mountFlags.length)),
+    "A job can only add restrictions, such as ro or noatime, to the mount flags of a CSI volume. Its next mount fails for any other flag, unless mount_options of the volume's file has it too.",
+  ),
+  note(
+    ofTasks(({ templates }) => templates.some(({ env, data }) => env && /=[^\s"'#]*#/.test(data))),
+    'In a template with env = true, a # directly after a value is now part of it. Put a space before a comment.',
+  ),
+  note(
+    ({ namespace }) => isOwnNamespace(namespace) && namespace !== BACKUPS_NAMESPACE,
+    'In the namespace of this job, a policy for namespace "*" now grants only list-jobs and read-job. Give those who need more a rule with its exact name.',
+  ),
+];
 
 export const VAULT_NOTE: Note<Machine> = {
   version: '0.7.0',

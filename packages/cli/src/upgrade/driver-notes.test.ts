@@ -14,7 +14,7 @@ test.each([
   [{ Driver: 'exec', Config: {} }, false],
 ])('the job of the task %j may need run: %s', (task, isNamed) => {
   const job = { TaskGroups: [{ Tasks: [task] }] } as unknown as Job;
-  expect(JOB_NOTES.filter(({ applies }) => applies(job, { nodes: [] })).includes(RUN_NOTE)).toBe(isNamed);
+  expect(JOB_NOTES.includes(RUN_NOTE) && RUN_NOTE.applies(job)).toBe(isNamed);
 });
 
 test.each([

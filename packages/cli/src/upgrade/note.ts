@@ -1,7 +1,8 @@
 import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
 
-/** An upgrade note of the changelog, with a test for whom it concerns. */
+/** An upgrade note of the changelog, with a test for whom it concerns. */ import type { RegionFacts } from './region-facts.js';
+
 export interface Note<Subject> {
   /** The version that has brought the change. */
   readonly version: '0.7.0';
@@ -17,12 +18,6 @@ export interface JobNote extends Omit<Note<Job>, 'applies'> {
   readonly applies: (job: Job, region: RegionFacts) => boolean;
   /** Whether the jobs that it concerns would fail, so that no agent is upgraded before they are changed. */
   readonly isObstacle?: boolean;
-}
-
-/** What the notes about jobs know of their region. */
-export interface RegionFacts {
-  /** The attributes of the nodes that are not down; `undefined` if the token may not read them. */
-  readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
 }
 
 export interface Machine {

@@ -1,4 +1,5 @@
 import { expect, test } from '@jest/globals';
+import { PRIVATE_PORTS_ATTRIBUTE } from '@steppe/domain/internal';
 import { createTempDirectory, jobSpec, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
 import { runInMemory, startScriptedAgent, type Script } from '../testing/scripted-agent.js';
@@ -161,8 +162,24 @@ test.each([
   const TaskGroups = [{ Name: 'g', Tasks: [{ Name: 't', Driver: 'node', Config: { run: 'program' } }] }];
   const script = {
     'GET /v1/nodes': [{ ID: 'n', Name: 'n', Status: 'ready' }],
-    'GET /v1/node/n': { Attributes: { 'driver.node.isolation': modes } },
+    'GET /v1/node/n': { ID: 'n', Attributes: { 'driver.node.isolation': modes } },
   };
   const { out } = await check(['-from=0.6.0'], { jobs: [{ ID: 'web', TaskGroups } as never], script });
   expect(/job team\/web .*\n.*allowed_isolation/.test(out)).toBe(isNamed);
+});
+
+test.each([
+  ['its agent does not run as root', '10.0.0.1', 1],
+  ['its agent does not run as root', '127.0.0.1', 0],
+  ['nft: Not a regular file', '10.0.0.1', 0],
+])('a private port on a node that reports %j, at %s, gives the exit code %i', async (problem, HostIP, code) => {
+  const group = { Name: 'g', Meta: { steppe_private_ports: 'http' } };
+  const AllocatedResources = { Shared: { Ports: [{ HostIP }] } };
+  const script = {
+    'GET /v1/nodes': [{ ID: 'n', Name: 'n', Status: 'ready' }],
+    'GET /v1/node/n': { ID: 'n', Attributes: { [PRIVATE_PORTS_ATTRIBUTE]: problem } },
+    'GET /v1/node/n/allocations': [{ Namespace: 'team', JobID: 'web', ClientStatus: 'running', AllocatedResources }],
+  };
+  const jobs = [{ ID: 'web', Namespace: 'team', TaskGroups: [group] }];
+  expect(await check(['-from=0.6.0'], { jobs, script })).toMatchObject({ code });
 });

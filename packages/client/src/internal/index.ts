@@ -58,3 +58,4 @@ export { ClientMetrics } from '../runtime/client-metrics.js';
 export { systemResolver } from '../servers/system-resolver.js';
 export { TASK_EVENTS } from '../task-events.js';
 export { decodeAllocRecord } from '../alloc/stored-alloc-record.js';
+export { unresolvedInConfig, unresolvedInText } from '../interpolation/references.js';

@@ -246,6 +246,7 @@ export {
 export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';
 export type { AddressChanges } from '../node/machine-addresses.js';
 export {
+  listedLabels,
   PRIVATE_PORTS_ATTRIBUTE,
   PRIVATE_PORTS_EVENT,
   PRIVATE_PORTS_META,
@@ -312,3 +313,4 @@ export type { VolumeClaim } from '../volume/volume-claim.js';
 export { encodeAllocation } from '../wire/allocation.js';
 export { encodeTimestamp, GO_ZERO_TIME_MS } from '../wire/timestamp.js';
 export { anyMap, textList, textMap, unixNanoseconds, wireSchema } from '../wire/wire-schema.js';
+export { hostNetworkProblems } from '../job/checks/host-network.js';

@@ -1,5 +1,6 @@
 import { canonicalJob, jobProblems, type Job, type Service } from '@steppe/domain';
 import {
+  hostNetworkProblems,
   canonicalReadJob,
   changeProblem,
   DEFAULT_NAMESPACE,
@@ -21,7 +22,6 @@ import { csiVolumeWarnings } from '../csi/job-warnings.js';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
-import { hostNetworkProblems } from './host-network.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';

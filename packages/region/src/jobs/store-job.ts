@@ -1,5 +1,11 @@
 import { NAMESPACE_WIRE, type Job, type Namespace } from '@steppe/domain';
-import { DEFAULT_NAMESPACE, DEFAULT_NODE_POOL, jobContextProblems, problemText } from '@steppe/domain/internal';
+import {
+  hostNetworkProblems,
+  DEFAULT_NAMESPACE,
+  DEFAULT_NODE_POOL,
+  jobContextProblems,
+  problemText,
+} from '@steppe/domain/internal';
 import type { AdmissionRequest } from '@steppe/extension';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
@@ -9,7 +15,6 @@ import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';
 import { requireRestoredVolumes } from '../volumes/half-restored-volumes.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';
-import { hostNetworkProblems } from './host-network.js';
 import { hasNodePool } from './node-pools.js';
 
 /** The caller on whose behalf a job is stored. */

@@ -1,5 +1,7 @@
-import type { Job, Namespace, TaskGroup } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
+import type { Namespace } from '../../namespace/namespace.js';
+import type { Job } from '../job.js';
+import type { TaskGroup } from '../task-group.js';
 
 /** The node's `allow_foreign_namespaces` decides which containers a task may join. */
 const INNER_MODE = /^(?:$|none$|container:|task:)/;

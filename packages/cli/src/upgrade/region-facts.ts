@@ -1,0 +1,45 @@
+import type { ApiClient, Node, RequestOptions } from '@steppe/api';
+import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
+import { privatePortsProblem } from '@steppe/domain/internal';
+import { mapLimit } from '@steppe/runtime/internal';
+
+/** What the notes about jobs know of their region, as far as the token may read it. */
+export interface RegionFacts {
+  /** The attributes of the nodes that are not down; `undefined` if the token may not read them. */
+  readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
+  readonly namespaces: readonly Namespace[];
+  /** The namespaces that the ingress serves. */
+  readonly served: readonly string[];
+  /** The jobs, as `NAMESPACE/ID`, with ports beyond loopback on a node that cannot close them. */
+  readonly unfiltered: ReadonlySet<string>;
+}
+
+export const PARALLEL_REQUESTS = 8;
+/** The reasons of 0.6.0 that an upgrade does not cure, unlike an error of nft. */
+const LASTING = /does not run|is not installed|lacks the fingerprinter/;
+
+const ifReadable = <T>(reply: Promise<T>): Promise<T | undefined> => unlessDenied(unlessMissing(reply));
+
+export async function readRegionFacts(client: ApiClient, options: RequestOptions | undefined): Promise<RegionFacts> {
+  const stubs = await ifReadable(client.get('/v1/nodes', {}, options));
+  const ids = (stubs ?? []).flatMap(({ ID, Status }) => (Status === 'down' ? [] : ID));
+  const read = await mapLimit(ids, PARALLEL_REQUESTS, (id) => ifReadable(client.get('/v1/node/{id}', { id }, options)));
+  const nodes = read.filter((node): node is Node => node !== undefined);
+  const lacking = nodes.filter(({ Attributes }) => LASTING.test(privatePortsProblem(Attributes) ?? ''));
+  const allocations = await mapLimit(lacking, PARALLEL_REQUESTS, ({ ID: id }) =>
+    ifReadable(client.get('/v1/node/{id}/allocations', { id }, options)),
+  );
+  const exposed = allocations
+    .flatMap((each) => each ?? [])
+    .filter(({ ClientStatus }) => ClientStatus === 'running')
+    .filter((each) => each.AllocatedResources?.Shared?.Ports?.some(({ HostIP = '' }) => !/^127\.|^::1$/.test(HostIP)));
+  const namespaces = (await ifReadable(client.get('/v1/namespaces', {}, options))) ?? [];
+  const ingress = await ifReadable(client.get('/v1/steppe/ingress', { namespace: '*', stale: true }, options));
+  return {
+    nodes: stubs && nodes.map(({ Attributes }) => Attributes ?? {}),
+    namespaces: namespaces.map((each) => NAMESPACE_WIRE.decode(each, 'Namespace')),
+    served: ingress?.Namespaces ?? [],
+    unfiltered: new Set(exposed.map(({ Namespace, JobID }) => `${Namespace}/${JobID}`)),
+  };
+}
