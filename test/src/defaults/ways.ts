@@ -88,6 +88,9 @@ export const WAYS: readonly Way[] = [
       await region.run(`${SHOW_CHECKOUT}; mkdir /var/lib/agent; NOMAD_TOKEN=${MANAGEMENT_TOKEN}
         tar -xzf ${root}/test/stored-data/${archive} -C /var/lib/agent --no-same-owner --strip-components=1 s1/server`);
       await startByHand(region, AGENT, ACLS);
+      // The recorded node would get volumes until its heartbeat is overdue.
+      const nodes = await region.read<readonly { ID: string; Name: string }[]>('/v1/nodes');
+      await region.run(`steppe operator api -X PUT /v1/node/${nodes.find(({ Name }) => Name === 's1')?.ID}/purge`);
     },
   },
   {
