@@ -6,6 +6,7 @@ import type { History, Step } from './history.js';
 import { withIngress } from './ingress-inputs.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
 import type { Machine } from './machine.js';
+import { withPrivatePorts } from './private-port-inputs.js';
 import { RARE_FEATURES, withRareInputs } from './rare-inputs.js';
 import { withAgentRestarts } from './restart-inputs.js';
 import { SCENES, type Scene } from './scenes.js';
@@ -101,6 +102,7 @@ const ADDITIONS = [
   { feature: 'waiting-group', divisor: 13, remainder: 5, add: withWaitingGroup },
   { feature: 'bursts', divisor: 17, remainder: 1, add: withBursts },
   { feature: 'app', divisor: 19, remainder: 15, add: withApp },
+  { feature: 'private-ports', divisor: 29, remainder: 11, add: withPrivatePorts },
   { feature: 'agent-restarts', divisor: 23, remainder: 9, add: withAgentRestarts },
 ];
 

@@ -73,6 +73,8 @@ export const JOB_FILE = v.strictObject({
   port: v.exactOptional(
     v.picklist(['static', 'dynamic', 'bridge', 'private', 'shared', 'static-of-task', 'dynamic-of-task']),
   ),
+  /** Makes that port private. */
+  closesPort: flag,
   volume: v.exactOptional(
     v.picklist(['sticky', 'single-writer', 'writer', 'reader', 'static-writer', 'static-reader', 'certificates']),
   ),
@@ -224,6 +226,7 @@ function groupOf(name: string, file: JobFile): object {
     Affinities: file.aversion && [{ ...wireOf(file.aversion), Weight: -25 }],
     Meta: {
       META: String(file.meta ?? 0),
+      ...(file.closesPort && port !== undefined && { steppe_private_ports: 'http' }),
       ...(name === 'aux' && 'waitingCount' in file && { steppe_update_after: 'app' }),
     },
     Tasks: [

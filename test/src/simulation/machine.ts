@@ -29,6 +29,8 @@ export const MACHINE = v.strictObject({
   /** Whether it has the bridge, and a host network of its own. */
   hasNetworks: flag,
   hasDiskPressure: flag,
+  /** It cannot enforce private ports. */
+  lacksFilter: flag,
   hasVolume: flag,
   /** A host volume of its configuration. */
   staticVolume: v.exactOptional(v.picklist(['read-only', 'writable'])),
@@ -78,6 +80,7 @@ export function registrationOf(id: string, machine: Machine): NodeRegistration {
       'nomad.service_discovery': 'true',
       'plugins.host_volume.mkdir.version': '0.0.1',
       ...CNI_PLUGINS,
+      'nomad.private_ports': machine.lacksFilter ? 'its agent does not run as root' : 'true',
       ...(level > 0 && { 'app.version': `1.${level}.0` }),
       ...(machine.hasDiskPressure && { [DISK_PRESSURE_ATTRIBUTE]: 'space' }),
     },

@@ -5,6 +5,7 @@ import { checkOptions } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
 import { own, SESSION_OPTIONS, sessionOf } from '../arguments.js';
+import { hasFaultyHelper, withHelper } from '../earlier/helper-version.js';
 import { encodeSpec } from '../earlier/stored-spec.js';
 import { appError } from '../errors.js';
 import type { AppEvent, Session } from '../events.js';
@@ -103,9 +104,10 @@ export async function checkPlan({ client, report }: Session, { app, action, unch
 const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput): Promise<void> =>
   requireRoom(client, job, TERMS[caller].setting('canary', false));
 
-/** Fills in the two things that a plan cannot know: the digests of what a node compiles, and the names that new volumes get. */
+/** Fills in what a plan cannot know: the digests of today's helper and of what a node compiles, and the names that new volumes get. */
 async function completeRelease(session: Session, app: AppState, action: ReleaseAction): Promise<ReleaseAction> {
-  if (action.build === undefined) return action;
+  if (action.build === undefined)
+    return hasFaultyHelper(action.job) ? withHelper(action, await sendHelper(session.client)) : action;
   const { runtime } = action.spec;
   const withBuild = (build: ProjectBuild): ReleaseAction => {
     const { spec, job } = releaseOf(build, runtime.storedKeys);

@@ -5,7 +5,6 @@ import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
 import { joinHostPort, oneLine } from '@steppe/values/internal';
 import { messagesTo, placementFailures, watchUntil } from '#workstation';
-import { judgeHelper } from '../earlier/helper-version.js';
 import type { Session } from '../events.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
@@ -29,7 +28,6 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
   if (problem !== undefined) warn(`not all instances are placed yet. ${problem.replaceAll(/\s+/g, ' ')}`);
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
-  judgeHelper(job).forEach(warn);
   if (own !== undefined && own.Status !== 'successful') return readFailure(session.client, job, own, revert);
   // The scheduler skips a version that another has replaced before its turn.
   if (own === undefined && (await readJob(session.client, name))?.Version !== version)

@@ -1,5 +1,5 @@
 // What the jobs share that one command sets up, each in a namespace of its own.
-import type { ApiClient, Node, TaskInput } from '@steppe/api';
+import type { ApiClient, Job, Node, TaskInput } from '@steppe/api';
 import { isRefusal, unlessMissing } from '@steppe/api/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import type { ShippedProgram } from './program-files.js';
@@ -40,3 +40,6 @@ export const programTask = (
   Config: { isolation: 'sandbox', module: `local/program/${module}`, ...config },
   Artifacts: [{ GetterSource: source, RelativeDest: 'local/program' }],
 });
+
+export const runsProgram = ({ TaskGroups }: Job, { source }: ShippedProgram): boolean =>
+  TaskGroups?.[0]?.Tasks?.[0]?.Artifacts?.[0]?.GetterSource === source;

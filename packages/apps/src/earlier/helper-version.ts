@@ -1,7 +1,10 @@
-// An app keeps the helper with which it was deployed, also across `app env set` and reverts.
-import type { Job } from '@steppe/api';
+// An app keeps the helper with which it was deployed, unless that is faulty.
+import type { Job, JobInput } from '@steppe/api';
 import { APP_META } from '@steppe/domain/apps/internal';
+import { isObject } from '@steppe/values/internal';
+import type { ShippedProgram } from '../built-in/program-files.js';
 import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
+import type { ReleaseAction } from '../plan/plan.js';
 import type { Strings } from '../record/app-spec.js';
 
 /** That of 0.4.0 counts as 1, and exits on some requests. Up to 2, it serves the files of earlier releases without asking the app. */
@@ -21,8 +24,8 @@ const isSite = ({ module, args }: Command): boolean =>
 /** Whether the helper answers requests in a task: for a site, or for the hashed files of earlier releases. */
 export const servesFiles = (command: Command, env: Strings): boolean => 'STEPPE_APP_ASSETS' in env || isSite(command);
 
-/** Whether a job must be deployed again. It may also come from `steppe deploy -output`. A site has no login. */
-export const hasFaultyHelper = ({ Meta, TaskGroups }: Job): boolean =>
+/** Whether a job needs today's helper. It may also come from `steppe deploy -output`. A site has no login. */
+export const hasFaultyHelper = ({ Meta, TaskGroups }: JobInput): boolean =>
   (TaskGroups ?? [])
     .flatMap(({ Tasks }) => Tasks ?? [])
     .some(
@@ -31,5 +34,28 @@ export const hasFaultyHelper = ({ Meta, TaskGroups }: Job): boolean =>
         Number(Meta?.[APP_META.helper] ?? 1) < (isSite(Config ?? {}) ? 2 : HELPER_VERSION),
     );
 
+/** The entry point of a helper in a bundle, or in a checkout. */
+const ENTRY_POINT = /(?<=(?:^local|\$\{NOMAD_TASK_DIR\})\/helper\/)[\w@./-]{1,200}/g;
+
+/** A release that copies a version, with another helper. All else stays as the servers have checked it. */
+export function withHelper(action: ReleaseAction, { source, module }: ShippedProgram): ReleaseAction {
+  const replaced = <T>(value: T): T =>
+    JSON.parse(JSON.stringify(value), (key, each: unknown) => {
+      if (key === 'module' || key === 'NODE_OPTIONS') return String(each).replace(ENTRY_POINT, module);
+      if (!isObject(each)) return each;
+      if (each['destination'] === HELPER_DIRECTORY) return { ...each, source };
+      return [HELPER_DIRECTORY, `${HELPER_DIRECTORY}/`].some((path) => path === each['RelativeDest'])
+        ? { ...each, GetterSource: source }
+        : each;
+    });
+  const { Meta, TaskGroups = null } = action.job;
+  const job = {
+    ...action.job,
+    Meta: { ...Meta, [APP_META.helper]: `${HELPER_VERSION}` },
+    TaskGroups: replaced(TaskGroups),
+  };
+  return { ...action, job, spec: replaced(action.spec) };
+}
+
 export const judgeHelper = (job: Job): readonly string[] =>
-  hasFaultyHelper(job) ? [`${FAULTY_HELPER}. \`steppe deploy\` replaces that, even if the code is unchanged`] : [];
+  hasFaultyHelper(job) ? [`${FAULTY_HELPER}. \`steppe deploy\` or \`steppe upgrade -jobs\` replaces that`] : [];

@@ -10,7 +10,7 @@ import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import { DEFAULT_MEMORY, INGRESS, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
+import { DEFAULT_MEMORY, INGRESS, INGRESS_JOB, ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
 import { deleteSpareVolumes, ensureVolume, takeOverStorage } from './ingress-volume.js';
 import { runIngress } from './run-ingress.js';
 import {
@@ -22,7 +22,7 @@ import {
   type StoredIngress,
 } from './stored-ingress.js';
 import { ENCODES_ALL_REQUESTS, isOlder, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
-import { installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
+import { hasOldImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
 
 /** The ingress as it is, and the node on which it will run. */
 interface Survey {
@@ -62,6 +62,24 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   report({ type: 'enabled', namespaces: settings.namespaces, node });
   if (placement.hasCanary) await removeCanary(client, settings, placement);
   if (!isDetached) await deleteSpareVolumes(session, place, placement.volume);
+}
+
+/** Gives a running ingress today's controller and default image, unless it has them. */
+export async function renewIngress(session: IngressSession): Promise<void> {
+  const {
+    job,
+    others: [namespace],
+  } = await readStoredIngress({ ...session, namespace: '' });
+  const settings = ingressSettingsOf(job);
+  if (namespace === undefined || settings === undefined) return;
+  const updatesTraefik = hasOldImage(settings);
+  const controller = await uploadController(session.client, listController());
+  if (!updatesTraefik && controller?.source === settings.controller?.source) return;
+  session.report({ type: 'progress', message: '==> Renewing the ingress, which restarts it' });
+  await enableIngress(
+    { ...session, namespace },
+    { settings: {}, terms: {}, updatesTraefik, findNode: async (id) => id },
+  );
 }
 
 async function surveyIngress(session: IngressSession, request: IngressRequest): Promise<Survey> {

@@ -26,16 +26,16 @@ export interface IngressRequest {
     IngressSettings,
     'readTimeout' | 'responseTimeout' | 'trustedProxies' | 'memory' | 'requestLog'
   > &
-    Readonly<Record<'email' | 'server', string | undefined>>;
+    Readonly<Partial<Record<'email' | 'server', string | undefined>>>;
   /** Those of the namespace. */
   readonly terms: Omit<NamespaceTerms[number], 'namespace'>;
   /** That of the ACME server; one without a name removes it. */
-  readonly ca: PemFile | undefined;
-  readonly image: string | undefined;
-  readonly program: string | undefined;
+  readonly ca?: PemFile | undefined;
+  readonly image?: string | undefined;
+  readonly program?: string | undefined;
   readonly updatesTraefik: boolean;
   /** A name, an ID or a prefix. */
-  readonly node: string | undefined;
+  readonly node?: string | undefined;
   /** Finds the ID of that node, unless it is the only usable one of its name. */
   readonly findNode: (given: string) => Promise<string>;
 }

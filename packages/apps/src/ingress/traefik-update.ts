@@ -59,6 +59,10 @@ function raiseImage(settings: IngressSettings, version: string | undefined): Ing
   return { ...settings, source: DEFAULT_IMAGE, isDefaultImage: true };
 }
 
+/** Whether the ingress runs an earlier default image, which may have known holes. */
+export const hasOldImage = (settings: IngressSettings): boolean =>
+  raiseImage(settings, settings.version).source !== settings.source;
+
 const followsDefault = ({ driver, source, isDefaultImage }: IngressSettings): boolean =>
   driver !== 'exec' && (isDefaultImage ?? source === EARLIER_IMAGE);
 

@@ -16,6 +16,7 @@ export {
   hasNamespace,
   hasSandbox,
   programTask,
+  runsProgram,
   unlessWithoutAcl,
 } from '../built-in/built-in-job.js';
 export { listProgram, sendProgram } from '../built-in/program-files.js';
@@ -31,7 +32,7 @@ export { listCertificates } from '../ingress/certificates.js';
 export { allowCommand } from '../ingress/domain-check.js';
 export { collectDomainFacts, reorderCommand } from '../ingress/domain-facts.js';
 export type { DomainFacts } from '../ingress/domain-facts.js';
-export { enableIngress } from '../ingress/enable-ingress.js';
+export { enableIngress, renewIngress } from '../ingress/enable-ingress.js';
 export { allowDomain, disableIngress, listGrants } from '../ingress/ingress-access.js';
 export { INGRESS_DEFAULTS } from '../ingress/ingress-request.js';
 export type { IngressSession } from '../ingress/ingress-session.js';
@@ -59,6 +60,7 @@ export { whyNoSandbox } from '../project/target-nodes.js';
 export { requireDeployed } from '../record/app-state.js';
 export type { AppState, DeployedApp } from '../record/app-state.js';
 export { taskOf } from '../record/deployed-job.js';
+export { requireDerivable } from '../record/job-rights.js';
 export { readAppState } from '../record/read-app.js';
 export { listValues } from '../record/stored-values.js';
 export { AllocationReleases } from '../status/allocation-releases.js';

@@ -1,10 +1,13 @@
-import { statusOf } from '@steppe/api/internal';
+import type { ApiClient } from '@steppe/api';
+import { statusOf, unlessMissing } from '@steppe/api/internal';
 import {
   ensureNamespace,
   listHelper,
   listProgram,
   readBackupRecord,
+  registerJob,
   requireRoom,
+  runsProgram,
   runTrial,
   sendProgram,
   withSource,
@@ -35,7 +38,7 @@ import {
 import { checkRepository, variablesIn, type Repository } from './repository.js';
 import { BACKUPS_JOB, readStoredSecrets, secretsOf, storeSecrets, type StoredSecrets } from './stored-secrets.js';
 
-const PROGRAM = { packageName: '@steppe/cli', name: 'backup-run', from: import.meta.url };
+export const BACKUPS_PROGRAM = { packageName: '@steppe/cli', name: 'backup-run', from: import.meta.url };
 /** Deriving the key of the region's file alone takes 256 MiB. */
 const MIN_MEMORY = 448;
 
@@ -110,6 +113,16 @@ export const backupsEnable = defineCommand({
   },
 });
 
+/** Gives the job today's program, unless it has it. A run that has begun goes on. */
+export async function renewBackups(client: ApiClient, io: CliIo): Promise<void> {
+  const [settings, job] = [await readSettings(client), await unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB))];
+  if (settings === undefined || job?.Stop !== false) return;
+  const program = await sendProgram(client, listJobProgram());
+  if (runsProgram(job, program)) return;
+  io.writeOut('==> Renewing the job of the backups\n');
+  await registerJob(client, withSource(backupsJob(settings, program)), job.JobModifyIndex);
+}
+
 /** A restore hands the oldest management token to the operator, which may be that of the job. */
 export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierToken: string | undefined): string {
   const token =
@@ -121,7 +134,7 @@ export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierT
 
 /** The job runs the helper of apps to read their volumes. Outside of a bundle, that is among its dependencies. */
 function listJobProgram(): ReturnType<typeof listProgram> {
-  const [own, helper] = [listProgram(PROGRAM), listHelper()];
+  const [own, helper] = [listProgram(BACKUPS_PROGRAM), listHelper()];
   return own.module.endsWith('.mjs') ? { ...own, entries: [...helper.entries, ...own.entries] } : own;
 }
 

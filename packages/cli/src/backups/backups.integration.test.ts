@@ -3,6 +3,7 @@ import { createClient } from '@steppe/api/node';
 import { ensureNamespace, updateBackupRecord } from '@steppe/apps/internal';
 import { SystemClock } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
+import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
 import { BACKUP_CHECK, backupNotes } from '../doctor/checks/backup-check.js';
 import type { Facts } from '../doctor/checks/check.js';
@@ -10,7 +11,7 @@ import { Deadline } from '../doctor/facts/deadline.js';
 import { RegionReader } from '../doctor/facts/region-reader.js';
 import { refusal, Shop, skipPauses } from '../testing/shop.js';
 import { listRecords, REGION_RECORD } from './backup-records.js';
-import { moveWarning } from './backups-enable.js';
+import { BACKUPS_PROGRAM, moveWarning } from './backups-enable.js';
 import { backupsJob, DEFAULTS } from './backups-job.js';
 import { backUpApps } from './job/back-up-apps.js';
 import { BackupRun, type RunDeps } from './job/backup-run.js';
@@ -218,4 +219,20 @@ test('doctor names unreadable records only if it can read other jobs', () => {
 test('a move calls the earlier token revoked only if the caller does not use it', () => {
   expect(moveWarning({ caller: 'own' }, 'job')).toContain('is revoked');
   expect(moveWarning({ caller: 'job' }, 'job')).toMatch(/still valid.*token delete job/);
+});
+
+test('an upgrade renews the job once, with its settings', async () => {
+  // Outside of a bundle, the program is this package with all its dependencies, which take seconds to pack.
+  jest.replaceProperty(
+    BACKUPS_PROGRAM,
+    'from',
+    `file://${writeFiles(createTempDirectory(), { 'backup-run.mjs': '' })}/`,
+  );
+  const shop = await backedUp();
+  const read = () => shop.job(BACKUPS_JOB.id, BACKUPS_JOB.namespace);
+  const { Meta } = read();
+  await shop.succeed('upgrade -jobs');
+  await shop.succeed('upgrade -jobs');
+  const Tasks = [{ Artifacts: [{ GetterSource: expect.stringContaining('upload::') }] }];
+  expect(read()).toMatchObject({ Version: 1, Meta, TaskGroups: [{ Tasks }] });
 });

@@ -9,7 +9,7 @@ export const SETTING_FLAGS = {
   port: { kind: 'int', usage: 'static port; initially 0, which gives each instance a free one' },
   'private-port': {
     kind: 'bool',
-    usage: "admit only the region's machines to the instances; true for a new app that the ingress serves",
+    usage: "admit only the region's machines to the instances; true for an app that the ingress serves",
   },
   tag: { kind: 'strings', usage: 'tag of the service, as for Traefik; an empty one removes all' },
   'check-path': { kind: 'string', usage: 'path for an HTTP health check; initially empty, for a TCP check' },

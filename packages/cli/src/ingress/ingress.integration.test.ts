@@ -75,7 +75,7 @@ async function run(command: string, flags: readonly string[], Versions = [versio
     'GET /v1/evaluation/e/allocations': [],
     ...script,
   });
-  const result = await agent.run(`ingress ${command}`, flags, `a key\n${CA}\n`);
+  const result = await agent.run(command === 'upgrade' ? command : `ingress ${command}`, flags, `a key\n${CA}\n`);
   await agent.stop();
   const writes = agent.requests.filter(({ method, path }) => method !== 'GET' && !path.endsWith('/plan'));
   const bodies = Object.fromEntries(writes.map(({ method, path, body }) => [`${method} ${path}`, body]));
@@ -462,6 +462,21 @@ describe('ingress enable', () => {
         await run(command, ['-detach'], [version(BOTH, mounting({ Source }))], volumes({ Name: Source })),
       ).toMatchObject({ registered: { Job: mounting({ Source }) } });
   });
+});
+
+test('an upgrade renews the controller and the default image once, and keeps the settings', async () => {
+  const script = { ...SUCCEEDS, 'GET /v1/acl/token/self': { Type: 'management' }, 'GET /v1/jobs': [], '*': {} };
+  const absent = { 'GET /v1/job/backups': fails(404), 'GET /v1/job/steppe-notifications': fails(404) };
+  const none = { ...absent, 'GET /v1/acl/policies': [], 'GET /v1/allocations': [], [`GET ${JOB}/allocations`]: [] };
+  const sandbox = nodeWith({ Attributes: { 'driver.node.isolation': 'sandbox' } });
+  const upgrade = (settings: object) =>
+    run('upgrade', ['-jobs'], [version(BOTH, undefined, settings)], { ...script, ...none, ...sandbox });
+  const { settings, error } = await upgrade({ ...CONTROLLER, email: 'a@b.test' });
+  expect([error, settings]).toMatchObject(['', { namespaces: BOTH, email: 'a@b.test' }]);
+  expect(settings?.controller?.source).not.toBe(CONTROLLER.controller.source);
+  expect(await upgrade(settings ?? {})).toMatchObject({ code: 0, registered: undefined });
+  const image = await upgrade({ ...settings, driver: 'docker', source: 'docker.io/library/traefik:v3.7' });
+  expect(image.out).toContain('Renewing the ingress');
 });
 
 describe('ingress disable', () => {

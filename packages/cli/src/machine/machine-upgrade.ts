@@ -8,7 +8,9 @@ import { connectionOf, createCommandClient, defineCommand, UsageError } from '..
 import { positiveDuration } from '../shared/duration-flag.js';
 import { describeOutdated } from '../shared/region-versions.js';
 import { checkJobs } from '../upgrade/check-jobs.js';
+import { renewJobs, type Renewal } from '../upgrade/renew-jobs.js';
 import { describeObstacles, jobItems } from '../upgrade/report.js';
+import { reportRenewal } from '../upgrade/upgrade.js';
 import { listOtherVersions, sharesCa } from './cluster.js';
 import { describeLoginFailure } from './destinations.js';
 import { activationStep, installationSteps, runSteppe } from './install.js';
@@ -29,6 +31,7 @@ import { findTargets, selectMachines } from './upgrade-targets.js';
 const FLAGS = {
   ...SSH_FLAGS,
   force: { kind: 'bool', usage: 'restart even if a check fails, the region needs a server, or a newer version runs' },
+  jobs: { kind: 'bool', usage: "renew Steppe's own jobs in the end, which restarts the ingress; default true" },
   'node-version': { kind: 'string', usage: 'version of Node.js, such as 24; by default each machine keeps its own' },
   timeout: { kind: 'string', value: 'duration', usage: 'time to wait until the region can spare a server; default 2m' },
 } as const satisfies FlagTable;
@@ -62,12 +65,21 @@ export const machineUpgrade = defineCommand({
         { isForced: flags.force === true, io },
       );
       await runPlan(await planUpgrade(machines, flags, io), { flags, io }, questions);
-      if (missed.length === 0) return 0;
+      if (missed.length === 0)
+        return flags.jobs === false || flags['dry-run'] === true
+          ? 0
+          : reportRenewal(await renewOwnJobs(machines, io), io);
       io.writeError(`These machines were skipped: ${missed.join(', ')}.\n`);
       return 1;
     });
   },
 });
+
+async function renewOwnJobs(machines: readonly Machine[], io: CliIo): Promise<Renewal> {
+  const { caCert } = connectionOf({ flags: {}, io });
+  const isConnected = machines.some(({ facts }) => sharesCa(facts, caCert));
+  return isConnected ? renewJobs({ flags: {}, io }) : { obstacle: 'you are not connected to their cluster' };
+}
 
 async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Promise<Plan> {
   const machines = all.filter(({ facts, destination }) => {
@@ -148,7 +160,7 @@ function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2
   const { server, client, current } = machine.facts;
   const agents = [server && 'the server', client && 'the client'].filter(Boolean).join(' and ');
   const versions = `Steppe ${BUILD.steppeVersion} and Node.js ${release.node}`;
-  const args = ['upgrade', `-force=${force}`, `-timeout=${timeout}`];
+  const args = ['upgrade', `-force=${force}`, '-jobs=false', `-timeout=${timeout}`];
   return planOf(`${index + 1}. On ${machine.destination}, this will:`, [
     ...installationSteps(machine, upgrade, io),
     {

@@ -6,6 +6,7 @@ import {
   hasNamespace,
   registerJob,
   requireRoom,
+  runsProgram,
 } from '@steppe/apps/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
@@ -21,7 +22,7 @@ import { readReceiver, RECEIVER_FLAGS } from './receiver-flags.js';
 import { createNotificationsClient, readWatcher } from './stored-watcher.js';
 import { sendWatcherProgram, tryDelivery, type Trial } from './try-delivery.js';
 import { NOTIFICATIONS, writeSettings, type Settings } from './variables.js';
-import { WATCHER_POLICY, watcherJob, type Placement } from './watcher-job.js';
+import { placementOf, WATCHER_POLICY, watcherJob, type Placement } from './watcher-job.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -53,6 +54,18 @@ export const notificationsEnable = defineCommand({
     return 0;
   },
 });
+
+/** Gives the watcher today's program, unless it has it. */
+export async function renewWatcher(client: ApiClient, io: CliIo): Promise<void> {
+  const { job, settings } = await readWatcher(client);
+  if (settings === undefined || job?.Stop !== false) return;
+  const program = await sendWatcherProgram(client);
+  if (runsProgram(job, program)) return;
+  io.writeOut('==> Renewing the watcher of the notifications\n');
+  const placement = placementOf(job, settings.node);
+  await requireRoom(client, watcherJob(program, placement, 0));
+  await startWatcher({ client, io, program, settings }, placement);
+}
 
 async function chooseSettings(client: ApiClient, { flags, io }: Context): Promise<Settings> {
   const given = await readReceiver(flags, io);

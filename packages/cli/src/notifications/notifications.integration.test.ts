@@ -137,3 +137,28 @@ test('another allocation takes over the state only from one that is lost, which 
   await expect(first.save('stale', signal)).rejects.toThrow('taken over');
   expect(await new JobState(client, 'second', 'another hook').load(signal)).toBeUndefined();
 });
+
+test('an upgrade renews the watcher once, with its settings and its nodes', async () => {
+  const { shop, client } = await createRegion();
+  await shop.succeed(ENABLE);
+  const job = await jobOf(shop);
+  const Job = JSON.parse(JSON.stringify(job).replace(/upload::[^"]+/, 'https://example.com/old.tgz')) as JobInput;
+  await client.put('/v1/jobs', {}, { Job });
+  await shop.succeed('upgrade -jobs');
+  expect(await jobOf(shop)).toMatchObject({ TaskGroups: job.TaskGroups, Affinities: job.Affinities });
+  expect((await shop.succeed('upgrade -jobs')).changes).toEqual([]);
+});
+
+test('an upgrade renews nothing beside an older agent, or without a management token', async () => {
+  const { shop } = await createRegion();
+  await shop.node.register({ 'nomad.version': '2.0.6+steppe.0.6.0' });
+  expect(await shop.run('upgrade -jobs')).toMatchObject({
+    code: 1,
+    error: expect.stringContaining('runs version 0.6.0'),
+  });
+  await shop.useToken();
+  expect(await shop.run('upgrade -jobs')).toMatchObject({
+    code: 1,
+    error: expect.stringContaining('no management token'),
+  });
+});

@@ -1,5 +1,5 @@
 // The job of the watcher, its policy, and the job that tries a receiver from a node.
-import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
+import type { Job, JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
 import { nanoseconds, programTask, type ShippedProgram } from '@steppe/apps/internal';
 import { NOTIFICATIONS, TRIAL_JOB } from './variables.js';
 
@@ -75,6 +75,14 @@ export const watcherJob = (
     { ...SANDBOX, Weight: 1 },
   ],
 });
+
+/** The placement from which a job was made. */
+export function placementOf({ Affinities }: Job, only: string): Placement {
+  const [chosen = [], onServers = []] = (Affinities ?? []).flatMap(({ LTarget, RTarget }) =>
+    LTarget === NODE_ID ? [RTarget.split(',')] : [],
+  );
+  return { only, chosen, onServers };
+}
 
 export const trialJob = (program: ShippedProgram, nodeId: string): JobInput => ({
   ...jobOf(TRIAL_JOB, nodeId, {

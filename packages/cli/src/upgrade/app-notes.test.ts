@@ -5,11 +5,6 @@ import { APP_NOTES } from './app-notes.js';
 const PROGRAM = { module: 'local/app/server.js', run: 'program' };
 const SITE = { module: 'local/helper/main.mjs', args: ['site', 'dist'] };
 const app = (rules?: string): object => ({ steppe_deploy: 'true', ...(rules && { steppe_deploy_rules: rules }) });
-const ingress = (isIssuer: boolean): object => {
-  const texts = { driver: 'exec', source: 'traefik', email: '', server: '', ca: '' };
-  const controller = { source: 'upload::x', module: 'main.mjs', isIssuer };
-  return { steppe_ingress: JSON.stringify({ ...texts, namespaces: [], controller }) };
-};
 
 test.each<[object, object, string, readonly string[]]>([
   [app('4'), PROGRAM, 'TOKEN', []],
@@ -20,8 +15,6 @@ test.each<[object, object, string, readonly string[]]>([
   [app(), PROGRAM, 'TOKEN', ['rules of 0.3.0']],
   [app('3'), SITE, 'VITE_API', ['no link']],
   [app('4'), SITE, 'VITE_API', []],
-  [ingress(false), {}, 'TOKEN', ['controller of 0.5.0']],
-  [ingress(true), {}, 'TOKEN', []],
 ])('a job with %j, %j and the value %s gets the notes %j', (Meta, Config, name, texts) => {
   const Tasks = [{ Config, Env: { [name]: `\${secret.env.${name}-1700000000000}` } }];
   const job = { ID: 'shop', Type: 'service', Meta, TaskGroups: [{ Tasks }] } as unknown as Job;

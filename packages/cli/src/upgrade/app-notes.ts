@@ -1,6 +1,6 @@
 // The notes about apps. A job does not show what its project has, so the next deployment decides whether something would be lost.
 import type { Job, Task } from '@steppe/api';
-import { ingressSettingsOf, mayLoseValues } from '@steppe/apps/internal';
+import { mayLoseValues } from '@steppe/apps/internal';
 import { BUILD_RULES, buildRulesOf, isAppService, marksOf } from '@steppe/domain/apps/internal';
 import type { Note } from './note.js';
 
@@ -35,8 +35,4 @@ export const APP_NOTES: readonly Note<Job>[] = [
     (job) => buildRulesOf(job.Meta) < BUILD_RULES.present && tasksOf(job).some(isSite),
     'The next release of this site follows no link out of its directory. Replace such links with copies. Until then, `steppe deploy` refuses, and names them.',
   ),
-  note((job) => {
-    const controller = ingressSettingsOf(job)?.controller;
-    return controller !== undefined && controller.isIssuer !== true;
-  }, 'The ingress has the controller of 0.5.0, so the next `steppe ingress allow` or `disable` restarts it. Run `steppe ingress enable -update` when a restart suits you.'),
 ];

@@ -1,20 +1,21 @@
 import type { Job } from '@steppe/api';
-import { BACKUPS_JOB } from '../backups/stored-secrets.js';
+import { hasFaultyHelper } from '@steppe/apps/internal';
+import { isIngress } from '@steppe/domain/internal';
 import { APP_NOTES } from './app-notes.js';
 import { DEFAULT_NOTES, VAULT_NOTE } from './default-notes.js';
 import { PROXY_NOTE, RUN_NOTE } from './driver-notes.js';
 import { EXTENSION_NOTE } from './extension-notes.js';
 import type { JobNote, Machine, Note } from './note.js';
 
-const BACKUPS_NOTE: Note<Job> = {
+const RENEWAL_NOTE: Note<Job> = {
   version: '0.7.0',
-  applies: ({ Namespace, ID }) => Namespace === BACKUPS_JOB.namespace && ID === BACKUPS_JOB.id,
+  applies: (job) => isIngress(job.Namespace, job.ID) || hasFaultyHelper(job),
   isGeneral: true,
-  text: 'The job of 0.6.0 can delete a complete backup if the storage fails a read, and an upgrade does not replace it. Run `steppe backups enable` of this version.',
+  text: 'After the last agent, the upgrade renews these jobs. The ingress then refuses requests for a few seconds, and so does an app with one instance and no canary. To choose the time, pass -jobs=false, and later run `steppe upgrade -jobs`.',
 };
 
 /** The most harmful are first. */
-export const JOB_NOTES: readonly JobNote[] = [BACKUPS_NOTE, RUN_NOTE, ...DEFAULT_NOTES, ...APP_NOTES];
+export const JOB_NOTES: readonly JobNote[] = [RENEWAL_NOTE, RUN_NOTE, ...DEFAULT_NOTES, ...APP_NOTES];
 
 /** The most harmful are first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [EXTENSION_NOTE, VAULT_NOTE, PROXY_NOTE];

@@ -73,11 +73,11 @@ test.each([
   expect((await check(['-from=0.6.1'], { script })).out).toMatch(/^Upgrade from 0\.6\.1 /);
 });
 
-test('the job of the backups is named only before the upgrade', async () => {
-  const job = { ...jobSpec('backups'), Namespace: 'steppe.backups' };
-  const script = { 'GET /v1/jobs': [job], 'GET /v1/job/backups': job };
-  expect((await check(['-from=0.6.0'], { script })).out).toContain('steppe backups enable');
-  expect((await check(['-from=0.7.0'], { script })).out).not.toContain('steppe backups enable');
+test('the restart of the ingress is named only before the upgrade', async () => {
+  const job = { ...jobSpec('steppe-ingress'), Namespace: 'steppe-ingress' };
+  const script = { 'GET /v1/jobs': [job], 'GET /v1/job/steppe-ingress': job };
+  expect((await check(['-from=0.6.0'], { script })).out).toContain('steppe upgrade -jobs');
+  expect((await check(['-from=0.7.0'], { script })).out).not.toContain('steppe upgrade -jobs');
 });
 
 test('a node that is too old fails the check', async () => {

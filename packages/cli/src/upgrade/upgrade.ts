@@ -1,7 +1,7 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { versionRefusal } from '@steppe/domain/internal';
 import { withDeadline } from '@steppe/runtime/internal';
-import { startMachine, type SetupHost } from '@steppe/setup/internal';
+import { layoutOf, startMachine, type SetupHost } from '@steppe/setup/internal';
 import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { findInstallations, roleOf } from '../doctor/facts/installations.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -10,6 +10,7 @@ import {
   connectionOf,
   createCommandClient,
   defineCommand,
+  isAddressGiven,
   UsageError,
   type Command,
 } from '../shared/command.js';
@@ -17,6 +18,7 @@ import { positiveDuration } from '../shared/duration-flag.js';
 import { describeOutdated, type AgentVersion } from '../shared/region-versions.js';
 import { checkJobs, type JobsCheck } from './check-jobs.js';
 import { checkAgent, type AgentCheck } from './check-machine.js';
+import type { Connection, Renewal, renewFromMachine } from './renew-jobs.js';
 import { agentItems, describeObstacles, jobItems, joinItems, oldestOf, problemItems } from './report.js';
 
 const NS_PER_MS = 1e6;
@@ -40,6 +42,11 @@ const FLAGS = {
       'restart even if the check fails, the region needs this server or has agents that are too old, or a newer version runs',
   },
   from: { kind: 'string', usage: 'version for which to show the notes; default the one that runs' },
+  jobs: {
+    kind: 'bool',
+    usage:
+      "only renew Steppe's own jobs, with a management token, when all agents are upgraded; false leaves them as they are",
+  },
   timeout: {
     kind: 'string',
     value: 'duration',
@@ -53,17 +60,29 @@ interface Context {
   readonly host: SetupHost;
 }
 
-/** `upgrade` of either program. */
-export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
+/** `upgrade` of either program. @param renew - only the full program has what the jobs run */
+export const createUpgrade = (
+  hostOf: (io: CliIo) => SetupHost,
+  renew: typeof renewFromMachine = withoutPrograms,
+): Command =>
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. Exit code 1 if an agent older than 0.6.0 runs, if running work would fail, or if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. If the whole region then has this version, and a management token is at hand, it renews the ingress, the watcher, the job of the backups and the file servers of apps. Exit code 1 if an agent older than 0.6.0 runs, if running work would fail, or if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);
       const waitMs = positiveDuration('-timeout', flags.timeout ?? '2m') / NS_PER_MS;
       const context = { flags, io, host: hostOf(io) };
+      const renewJobs = (connection: Connection): Promise<Renewal> =>
+        renew({ flags, io }, () => layoutOf('server', flags.dir, context.host), connection);
+      if (flags.jobs === true) {
+        const renewal = await renewJobs(
+          isAddressGiven(context) || connectionOf(context).token !== '' ? 'usual' : 'either',
+        );
+        if ('code' in renewal) return renewal.code;
+        throw new Error(`Nothing was renewed: ${renewal.obstacle}.`);
+      }
       const found = findInstallations(flags.config ?? (flags.dir === undefined ? [] : [flags.dir]), io.environment);
       const agents = await Promise.all(found.map((installation) => checkAgent(installation, context.host)));
       if (flags.check === true) return printCheck(agents, context);
@@ -80,9 +99,20 @@ export const createUpgrade = (hostOf: (io: CliIo) => SetupHost): Command =>
         force: flags.force,
         waitMs,
       });
-      return 0;
+      return flags.jobs === false ? 0 : reportRenewal(await renewJobs(region === undefined ? 'own' : 'either'), io);
     },
   });
+
+const withoutPrograms = async (): Promise<Renewal> => ({ obstacle: 'that needs the program `steppe`' });
+
+/** For a renewal that follows an upgrade, and so may be left for later. @returns the exit code */
+export function reportRenewal(renewal: Renewal, io: CliIo): number {
+  if ('code' in renewal) return renewal.code;
+  io.writeOut(
+    `Steppe's own jobs were not renewed: ${renewal.obstacle}. When all agents are upgraded, run \`steppe upgrade -jobs\` with a management token.\n`,
+  );
+  return 0;
+}
 
 function checkFlags(flags: Context['flags']): void {
   if (flags.from !== undefined && !/^\d+\.\d+\.\d+(-\w+)?$/.test(flags.from))
@@ -90,7 +120,9 @@ function checkFlags(flags: Context['flags']): void {
   const tooOld = versionRefusal('With this -from, the region', flags.from);
   if (tooOld !== undefined) throw new Error(`${tooOld}.`);
   if (flags.config !== undefined && flags.dir !== undefined) throw new UsageError('-config cannot be used with -dir');
-  const idle = (flags.check === true ? (['force', 'timeout'] as const) : []).find((flag) => flags[flag] !== undefined);
+  const idle = (flags.check === true ? (['force', 'jobs', 'timeout'] as const) : []).find(
+    (flag) => flags[flag] !== undefined,
+  );
   if (idle !== undefined) throw new UsageError(`-${idle} cannot be used with -check`);
   if (flags.config !== undefined && flags.check !== true)
     throw new UsageError(

@@ -12,6 +12,7 @@ import { MAX_EXPLAINED_GROUPS } from '../causes/placement-causes.js';
 import { shortageCauses, type FullNode } from '../causes/shortages.js';
 import { claimsFor } from '../csi/claims.js';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
+import { OPEN_PRIVATE_PORTS } from '../feasibility/private-ports.js';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import type { GroupDeployments } from '../deployments/group-progress.js';
 import { Attempt, type AttemptOptions } from '../evaluation/attempt.js';
@@ -258,6 +259,8 @@ export class SystemAttempt {
         context.unstop(previous);
         this.#present.add(group.name);
         if (full === undefined) this.#unsupported.add(group.name);
+        // The job waits as for a volume, because it must not look healthy while its old allocation has an open port.
+        if (OPEN_PRIVATE_PORTS in found.metric.constraintFiltered) this.#lackVolume(node, group, true);
       }
       if (full === undefined) this.#filter(node, group.name, found.metric);
       else {

@@ -198,7 +198,7 @@ export const CLIENT_SECTIONS: readonly Section[] = [
     block: 'client.options',
     opening: [
       'A map of strings, as in `options { "driver.denylist" = "raw_exec,docker" }`. Lists are separated by commas. The `docker.*` keys are ignored if `plugin "docker"` has a `config`.',
-      "The fingerprinters are `arch`, `bridge`, `cgroup`, `cni`, `consul`, `cpu`, `host`, `host_volume_plugins` (only the denylist disables it), `memory`, `network`, `nomad`, `plugins_cni`, `steppe.private_ports` (without it, [private ports](../jobs/networking.md#private-ports) stay open), `signal`, `storage` and `vault`; Steppe's own names `kernel`, `os` and `signals` work too. The agent warns about an unknown name in `driver.allowlist` or a list of fingerprinters, but the denylist may name those that only Nomad has, such as `env_aws`.",
+      "The fingerprinters are `arch`, `bridge`, `cgroup`, `cni`, `consul`, `cpu`, `host`, `host_volume_plugins` (only the denylist disables it), `memory`, `network`, `nomad`, `plugins_cni`, `steppe.private_ports` (without it, the node gets no [private ports](../jobs/networking.md#private-ports)), `signal`, `storage` and `vault`; Steppe's own names `kernel`, `os` and `signals` work too. The agent warns about an unknown name in `driver.allowlist` or a list of fingerprinters, but the denylist may name those that only Nomad has, such as `env_aws`.",
     ].join('\n\n'),
     keys: {
       'driver.allowlist': 'Disables all drivers but these.',

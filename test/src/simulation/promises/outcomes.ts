@@ -12,7 +12,7 @@ import { checkResults } from './plan-results.js';
 import { decisionOf, type Decision } from './plans.js';
 import { checkCauses } from './reports.js';
 import { dueAtMs } from './rescheduling.js';
-import { isAllowedOn, isInDatacenters, isInPool, isOpen, isOutOfReach } from './room.js';
+import { isAllowedOn, isInDatacenters, isInPool, isOpen, isOutOfReach, leavesPortOpen } from './room.js';
 import { checkAttempts, checkExplained, checkQueued } from './unplaced.js';
 import { checkClasses, checkWakeUp } from './waiting.js';
 
@@ -215,7 +215,10 @@ function checkFullNodes(outcome: Outcome, group: TaskGroup): void {
     .rows(NODES)
     .filter((node) => isOpen(node) && isInPool(node, job) && isInDatacenters(node, job));
   const full = candidates.filter(
-    (node) => isAllowedOn(node, { job, group }) && !present.some(({ nodeId }) => nodeId === node.id),
+    (node) =>
+      isAllowedOn(node, { job, group }) &&
+      !leavesPortOpen(node, group) &&
+      !present.some(({ nodeId }) => nodeId === node.id),
   );
   if (job.taskGroups.some(({ volumes }) => CSI_LABEL in volumes)) {
     const reachable = full.filter(

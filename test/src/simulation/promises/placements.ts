@@ -38,6 +38,7 @@ import {
   isAllowedOn,
   isOpen,
   isVolumeFor,
+  leavesPortOpen,
   nodesWithRoom,
   shortage,
   specOf,
@@ -115,6 +116,7 @@ export function checkDecision(decision: Decision, placed: Allocation): void {
   const spec = specOf(decision, placed);
   const node = decision.state.get(NODES, placed.nodeId) as Node;
   expectThat(isOpen(node) && isAllowedOn(node, spec), 'constraints hold', label(placed));
+  expectThat(!leavesPortOpen(node, spec.group), 'a private port is enforced', label(placed));
   const { tasks, shared } = placed.allocatedResources ?? {};
   const given = { cpu: 0, memory: 0, disk: shared?.diskMb, cores: coresOf(placed).length };
   for (const { cpu, memory } of Object.values(tasks ?? {})) {

@@ -27,6 +27,7 @@ import {
   isInPool,
   isOpen,
   lackingResources,
+  leavesPortOpen,
   meetsConstraints,
   type Spec,
 } from './room.js';
@@ -112,7 +113,7 @@ function supports(view: View, node: Node, spec: Spec): Readonly<Record<string, b
     pool: !isInPool(node, job),
     datacenter: !isInDatacenters(node, job),
     driver: isCandidate && !hasDrivers(node, group),
-    network: isCandidate && !hasNetworks(node, group),
+    network: isCandidate && (!hasNetworks(node, group) || leavesPortOpen(node, group)),
     constraint: isCandidate && !meetsConstraints(node, spec),
     distinct:
       isCandidate &&

@@ -46,6 +46,10 @@ export const hasNetworks = (node: Node, { networks }: TaskGroup): boolean =>
   node.resources.interfaces !== undefined ||
   networks.every(({ mode, dynamicPorts }) => mode !== 'bridge' && dynamicPorts[0]?.hostNetwork !== 'private');
 
+/** It keeps new allocations off a node, and evicts none. */
+export const leavesPortOpen = (node: Node, { meta }: TaskGroup): boolean =>
+  'steppe_private_ports' in meta && node.attributes['nomad.private_ports'] !== 'true';
+
 /** Dynamic host volumes belong to a namespace, and allow some access modes. */
 function hasVolume(node: Node, { job, group }: Spec): boolean {
   const request = group.volumes[VOLUME];
@@ -148,14 +152,15 @@ export function conflict(
         siblings.filter(sharesRack).length >= Number(constraint.right || 1);
   if (hasStickyVolume(group) && ofGroup.some(isHere)) return 'sticky volume';
   if (job.constraints.some(breaks(ofJob)) || group.constraints.some(breaks(ofGroup))) return 'distinct node';
-  return csiShortage(view, node, spec, counts);
+  return leavesPortOpen(node, group) ? 'filter for private ports' : csiShortage(view, node, spec, counts);
 }
 
 export const volumeUses = (view: View, allocations: readonly Allocation[]): readonly VolumeUse[] =>
   allocations.flatMap((each) => useOf(specOf(view, each).group, each) ?? []);
 
-/** Whether the group's CSI volume is usable, but the node lacks its plugin or is in another rack. */
+/** Whether the group's CSI volume is usable, but the node lacks its plugin or is in another rack; or its port would be open. */
 export function isOutOfReach({ state }: View, node: Node, { job, group, name = '' }: Spec): boolean {
+  if (leavesPortOpen(node, group)) return true;
   const volume = csiVolumeIn(state, useOf(group, { name, nodeId: node.id })?.volumeId ?? '');
   if (volume?.isDeleting !== false || volume.namespace !== job.namespace) return false;
   const plugin = node.csiNodePlugins?.[PLUGIN];

@@ -7,7 +7,7 @@ import { APP_CHECK } from './app-check.js';
 import type { Facts, Outcome } from './check.js';
 
 const NAMED = [
-  { severity: 'critical', subject: 'app shop in default', remedy: expect.stringContaining('Deploy the app again') },
+  { severity: 'critical', subject: 'app shop in default', remedy: expect.stringContaining('steppe upgrade -jobs') },
 ];
 
 async function judge({ address, server: { token } }: Shop): Promise<readonly Outcome[]> {
@@ -27,12 +27,27 @@ async function deployedByOldRelease(settings: object, ...assets: readonly string
 test.each([
   ['a site', { entry: 'dist', ...CRON }, ['a']],
   ['a server with earlier assets', {}, ['a', 'b']],
-])('%s is named until it is deployed again, and after a revert', async (_, settings, assets) => {
+])('%s is named until any release, which gets the helper of this version', async (_, settings, assets) => {
   const shop = await deployedByOldRelease(settings, ...assets);
-  for (const line of ['app status', 'app env set A=1', 'deploy', 'app revert']) {
-    expect((await shop.succeed(line)).error.includes('any visitor can end')).toBe(line !== 'deploy');
-    expect(await judge(shop)).toMatchObject(line === 'deploy' ? [] : NAMED);
-  }
+  const [{ Artifacts, Config, Env }, { Version }] = [shop.task(), shop.job()];
+  await shop.edit((_job, _group, task) => {
+    const old = JSON.stringify(task).replaceAll(
+      /sha256:\w+(?=\/helper)/g,
+      `sha256:${/sha256:(\w+)/.exec(Artifacts?.[0]?.GetterSource ?? '')?.[1]}`,
+    );
+    Object.assign(task, JSON.parse(old.replaceAll(/(?<=\/helper\/)[\w@./-]+/g, 'old.mjs')));
+  });
+  expect([await judge(shop), (await shop.succeed('app status')).error]).toMatchObject([
+    NAMED,
+    expect.stringContaining('any visitor'),
+  ]);
+  await shop.succeed('upgrade -jobs');
+  expect([await judge(shop), shop.task()]).toMatchObject([[], { Artifacts, Config, Env }]);
+  // The copy is not vouched for by the management token.
+  expect((await shop.record()).Releases[0]?.Builder).toBeUndefined();
+  expect((await shop.succeed('upgrade -jobs')).changes).toEqual([]);
+  await shop.succeed(`app revert ${Version}`);
+  expect(await judge(shop)).toEqual([]);
 });
 
 test('an app whose helper answers no requests is not named', async () => {

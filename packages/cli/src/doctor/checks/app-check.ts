@@ -4,14 +4,18 @@ import { valueOf } from '../facts/fact.js';
 import type { AppFacts } from '../facts/region-reader.js';
 import { given, type Check, type Outcome } from './check.js';
 
-const DEPLOY = 'Deploy the app again with this version of `steppe deploy`. Its code need not change.';
 const OUTPUT =
   'Run `steppe deploy -output` of this version, copy the printed `meta` block into your job file, and run that file.';
 
 function findingsOf({ namespace, id, hasJobFile, hasFaultyHelper }: AppFacts): readonly Outcome[] {
   const subject = `app ${shorten(id)} in ${namespace}`;
   const cause = `With one request, ${FAULTY_HELPER}`;
-  const finding: Outcome = { severity: 'critical', subject, cause, remedy: hasJobFile ? OUTPUT : DEPLOY };
+  const finding: Outcome = {
+    severity: 'critical',
+    subject,
+    cause,
+    remedy: hasJobFile ? OUTPUT : 'Run `steppe upgrade -jobs`.',
+  };
   return given(hasFaultyHelper, (isFaulty) => (isFaulty ? [finding] : []), subject);
 }
 

@@ -1,0 +1,112 @@
+// Steppe's own jobs run programs that a command has uploaded, so new agents do not change them.
+import { BUILD } from '@steppe/agent-core';
+import type { ApiClient } from '@steppe/api';
+import { hasFaultyHelper, readAppState, renewIngress, requireDerivable, unlessWithoutAcl } from '@steppe/apps/internal';
+import { isAppService, marksOf } from '@steppe/domain/apps/internal';
+import type { Layout } from '@steppe/setup/internal';
+import { errorMessage, type FlagValues } from '@steppe/values';
+import { oneLine } from '@steppe/values/internal';
+import { readFile } from 'node:fs/promises';
+import { runPlan } from '../app/run-plan.js';
+import { renewBackups } from '../backups/backups-enable.js';
+import { BACKUPS_JOB } from '../backups/stored-secrets.js';
+import { findInstallations } from '../doctor/facts/installations.js';
+import { localConnection } from '../doctor/facts/local-agent.js';
+import { changeIngress } from '../ingress/change-ingress.js';
+import { renewWatcher } from '../notifications/notifications-enable.js';
+import { NOTIFICATIONS } from '../notifications/variables.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { createCommandClient, type CLIENT_FLAGS } from '../shared/command.js';
+import { readVersions } from '../shared/region-versions.js';
+
+interface RenewalContext {
+  readonly flags: FlagValues<typeof CLIENT_FLAGS>;
+  readonly io: CliIo;
+}
+
+/** The exit code, or why the renewal has not begun. */
+export type Renewal = { readonly code: number } | { readonly obstacle: string };
+
+/** Renews those that are outdated, with their settings. A failure of one does not keep the others from it. */
+export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal> {
+  const clientFor = (namespace: string): ApiClient => createCommandClient({ flags: { ...flags, namespace }, io });
+  const client = clientFor('*');
+  const obstacle = await findObstacle(client).catch(errorMessage);
+  if (obstacle !== undefined) return { obstacle };
+  const apps = (await client.get('/v1/jobs', { meta: true })).filter((job) => isAppService(marksOf(job)));
+  const steps: Readonly<Record<string, () => Promise<number | void>>> = {
+    'the job of the backups': () => renewBackups(clientFor(BACKUPS_JOB.namespace), io),
+    'the ingress': () => changeIngress({ flags, io }, renewIngress),
+    ...Object.fromEntries(
+      apps.map(({ Namespace, ID }) => [`the app ${Namespace}/${ID}`, () => renewApp(clientFor(Namespace), ID, io)]),
+    ),
+    'the watcher': () => renewWatcher(clientFor(NOTIFICATIONS), io),
+  };
+  const failed: string[] = [];
+  for (const [subject, renew] of Object.entries(steps)) {
+    const code = await renew().catch((error: unknown) => {
+      io.writeError(`${errorMessage(error)}\n`);
+      return 1;
+    });
+    if (code) failed.push(oneLine(subject));
+  }
+  if (failed.length === 0) io.writeOut(`Steppe's own jobs are up to date.\n`);
+  else io.writeError(`Not renewed: ${failed.join(', ')}. Remove the cause, and run \`steppe upgrade -jobs\`.\n`);
+  return { code: Math.min(failed.length, 1) };
+}
+
+/** That of this machine's server, with the management token that `init` has stored; the usual one; or the first that exists. */
+export type Connection = 'own' | 'usual' | 'either';
+
+export async function renewFromMachine(
+  { flags, io }: RenewalContext,
+  findLayout: () => Layout,
+  connection: Connection,
+): Promise<Renewal> {
+  if (connection === 'usual') return renewJobs({ flags, io });
+  const { config, token } = findLayout();
+  const secret = await readFile(token, 'utf8').catch(() => undefined);
+  const loaded = secret === undefined ? undefined : findInstallations([config], io.environment)[0]?.loaded;
+  if (secret === undefined || loaded === undefined || 'missing' in loaded)
+    return connection === 'either' ? renewJobs({ flags, io }) : { obstacle: 'this machine has no management token' };
+  const {
+    address = '',
+    caCert = '',
+    tlsServerName = '',
+    clientCert = '',
+    clientKey = '',
+  } = localConnection(loaded.value.config);
+  const own = {
+    address,
+    token: secret.trim(),
+    region: loaded.value.config.region,
+    'ca-cert': caCert,
+    'tls-server-name': tlsServerName,
+    'client-cert': clientCert,
+    'client-key': clientKey,
+  };
+  return renewJobs({ flags: own, io });
+}
+
+/** The programs of another version may not fit the agents, and an older command line would put back its own. */
+async function findObstacle(client: ApiClient): Promise<string | undefined> {
+  const token = await unlessWithoutAcl(client.get('/v1/acl/token/self'));
+  if (token !== undefined && token.Type !== 'management' && token.AccessorID !== 'acls-disabled')
+    return 'the token is no management token';
+  const other = (await readVersions(client)).find(({ version }) => version !== BUILD.steppeVersion);
+  return (
+    other &&
+    oneLine(`the ${other.role} ${other.name} runs version ${other.version}, and this program is ${BUILD.steppeVersion}`)
+  );
+}
+
+/** Every release that copies a version gets today's file server. This one changes nothing else. */
+async function renewApp(client: ApiClient, name: string, io: CliIo): Promise<number> {
+  if (!hasFaultyHelper(await client.get('/v1/job/{id}', { id: name }))) return 0;
+  const app = await readAppState(client, { name, caller: 'command' });
+  const { job, spec } = app;
+  if (job === undefined || spec === undefined) return 0;
+  const warnings = Object.keys(spec.cron).length === 0 ? [] : requireDerivable(job);
+  const action = { type: 'release', kind: 'values', spec, job, items: {} } as const;
+  return runPlan(client, { app, action, changes: ["Steppe's file server is renewed"], warnings }, { flags: {}, io });
+}
