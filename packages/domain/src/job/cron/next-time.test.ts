@@ -60,6 +60,13 @@ test.each(rows)('$spec in $zone from $from', (row) => {
   expect(answer(row)).toEqual({ next: inUtc(next), ...(error === undefined ? {} : { error }) });
 });
 
+test.each([
+  ['2026-03-28T12:00:00Z', '2026-03-29T03:00:00+02:00', '2026-03-30T02:30:00+02:00'],
+  ['2026-10-24T12:00:00Z', '2026-10-25T02:30:00+02:00', '2026-10-26T02:30:00+01:00'],
+])('a fixed time of day is due once when the clocks change after %s', (from, ...next) => {
+  expect(answer({ spec: '30 2 * * *', zone: 'Europe/Berlin', from, next }).next.slice(0, 2)).toEqual(inUtc(next));
+});
+
 describe('time zones', () => {
   test.each(['Mars/Base', '+05:30', 'local'])('reject %j', (name) => {
     expect(timeZone(name)).toBeUndefined();

@@ -5,8 +5,9 @@ const SECOND_MS = 1_000;
 const DAY_MS = 86_400_000;
 
 /**
- * First match of a cron expression after a given time, in a time zone. Times that a DST transition skips do not occur,
- * and repeated ones occur twice. All times are Unix milliseconds.
+ * First match of a cron expression after a given time, in a time zone. When clocks change, an expression for every hour
+ * follows the elapsed time. Any other matches a repeated time only at first, and a skipped one at the change. All times
+ * are Unix milliseconds.
  * @returns `undefined` if there is no further match
  */
 export function nextTime(expression: CronExpression, zone: TimeZone, afterMs: number): number | undefined {
@@ -89,11 +90,17 @@ function nearestWorkday(day: number, { length, firstWeekday }: Month): number {
 
 /** First match on a day after a given time. */
 function timeOfDay(expression: CronExpression, day: number, zone: TimeZone, afterMs: number): number | undefined {
+  const isFixed = expression.hours.length < 24;
+  let previous: number | undefined;
   for (const { from, until, offset } of periodsAround(day, zone)) {
     const earliest = Math.max(from, Math.floor(afterMs / SECOND_MS + 1) * SECOND_MS);
-    const clock = clockTime(expression, Math.max(0, earliest + offset - day));
-    const time = clock === undefined ? undefined : day + clock - offset;
+    let local = earliest + offset;
+    // Fixed times go on where the clocks stood before the change.
+    if (isFixed && previous !== undefined) local = Math.max(from + previous, earliest > from ? local : -Infinity);
+    const clock = clockTime(expression, Math.max(0, local - day));
+    const time = clock === undefined ? undefined : Math.max(from, day + clock - offset);
     if (time !== undefined && time < until) return time;
+    previous = offset;
   }
   return undefined;
 }
