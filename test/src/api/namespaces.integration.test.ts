@@ -1,6 +1,6 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { EVALUATIONS, JOBS } from '@steppe/state';
-import { NODES } from '@steppe/state/internal';
+import { HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import {
   nodeOf,
   SAMPLE_GROUP,
@@ -48,7 +48,7 @@ describe('namespaces', () => {
     expect([reply.status, reply.text]).toEqual([400, text]);
   });
 
-  test('separate jobs, and can be deleted only when their jobs are dead', async () => {
+  test('separate jobs, and can be deleted only without them', async () => {
     await agent.put('/v1/namespace', { Name: 'apart' });
     await agent.put('/v1/jobs', { Job: sampleJob('web', { Namespace: 'apart' }) });
     await agent.put('/v1/jobs?namespace=apart', { Job: sampleJob('by-query') });
@@ -63,13 +63,13 @@ describe('namespaces', () => {
     expect(await remove('/v1/namespace/default')).toEqual([400, 'can not delete default namespace']);
     expect(await remove('/v1/namespace/apart')).toEqual([
       400,
-      'namespace "apart" has non-terminal jobs in regions: [global]',
+      'namespace "apart" has non-terminal jobs in regions: [global], such as "by-query" (remove each with "steppe job stop -purge -namespace=apart JOB")',
     ]);
     for (const id of ['web', 'by-query']) await remove(`/v1/job/${id}?namespace=apart&purge=true`);
     expect((await remove('/v1/namespace/apart'))[0]).toBe(200);
   });
 
-  test('can be deleted only when the last allocation of their stopped jobs has ended', async () => {
+  test('can be deleted only when their stopped jobs are purged', async () => {
     await agent.put('/v1/namespace', { Name: 'ending' });
     const { JobModifyIndex: jobModifyIndex } = (
       await agent.put('/v1/jobs', { Job: sampleJob('web', { Namespace: 'ending' }) })
@@ -89,12 +89,25 @@ describe('namespaces', () => {
       for (const each of tx.rows(EVALUATIONS)) tx.put(EVALUATIONS, { ...each, status: 'complete' });
       tx.put(JOBS, { namespace: 'ending', id: 'web', version: 1, status: 'dead' });
     });
-    expect(await remove('/v1/namespace/ending')).toEqual([
-      400,
-      'namespace "ending" has non-terminal jobs in regions: [global]',
-    ]);
+    expect(await remove('/v1/namespace/ending')).toEqual([400, expect.stringContaining('has non-terminal jobs')]);
     await place('complete');
+    expect(await remove('/v1/namespace/ending')).toEqual([400, expect.stringContaining('has stopped jobs')]);
+    await remove('/v1/job/web?namespace=ending&purge=true');
     expect(await remove('/v1/namespace/ending')).toEqual([200, '']);
+  });
+
+  test('stay while they have a host volume, or an app without a job', async () => {
+    await agent.put('/v1/namespace', { Name: 'data' });
+    expect(await agent.put('/v1/steppe/app/shop?namespace=data', {})).toMatchObject({ status: 200 });
+    const volume = { id: uuidOf(61), namespace: 'data', name: 'files', nodeId: uuidOf(62), step: 'keep' };
+    await agent.state.transact((tx) => tx.put(HOST_VOLUMES, HOST_VOLUMES.codec.decode(JSON.stringify(volume))));
+    expect(await remove('/v1/namespace/data')).toEqual([
+      400,
+      expect.stringMatching(/has host volumes .*; apps .*"shop"/),
+    ]);
+    await agent.state.transact((tx) => tx.delete(HOST_VOLUMES, volume.id));
+    await remove('/v1/steppe/app/shop?namespace=data');
+    expect(await remove('/v1/namespace/data')).toEqual([200, '']);
   });
 
   test('restrict the drivers and node pools of their jobs', async () => {

@@ -138,7 +138,7 @@ const ACTIONS: Column<Namespace> = {
       {each.Name === 'default' ? null : (
         <Action
           kind="destructive"
-          consequence={`The namespace "${each.Name}" will be deleted. It must have no active jobs and no variables.`}
+          consequence={`The namespace "${each.Name}" will be deleted. It must have no jobs, apps, volumes or variables.`}
           run={async () => {
             await client.delete('/v1/namespace/{name}', { name: each.Name });
             return 'Namespace deleted.';

@@ -106,7 +106,7 @@ export const namespaceApply = defineCommand({
 export const namespaceDelete = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '<namespace>',
-  help: 'Deletes a namespace. All its jobs must be dead.',
+  help: 'Deletes a namespace. It must have no jobs, not even stopped ones, and no apps, volumes or variables.',
   run: async ({ flags, args, io }) => {
     const name = requireArgument(args, '<namespace>');
     await withErrorPrefix('Error deleting namespace: ', () =>

@@ -52,8 +52,3 @@ export const hasCapability = (
   { accessMode, attachmentMode }: CsiVolumeRow['requestedCapabilities'][number],
 ): boolean =>
   requestedCapabilities.some((each) => each.accessMode === accessMode && each.attachmentMode === attachmentMode);
-
-export function hasCsiVolumes(reader: StateReader, namespace: string): boolean {
-  const [volume] = reader.range(CSI_VOLUMES, { prefix: csiVolumeKey(namespace, '') });
-  return volume !== undefined;
-}

@@ -1,14 +1,13 @@
 import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
-import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, isClientTerminal, limitsProblem } from '@steppe/domain/internal';
-import { JOBS, type Indexed, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
-import { NAMESPACES, uploadKey, UPLOADS, VARIABLES } from '@steppe/state/internal';
+import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, limitsProblem } from '@steppe/domain/internal';
+import { type Indexed, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import { NAMESPACES, uploadKey, UPLOADS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
-import { hasCsiVolumes } from '../csi/volume-status.js';
 import { regionError } from '../errors.js';
-import { allocationsOfJob } from '../scheduling/job-rows.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { deleteUploadsOf } from '../uploads/upload-rows.js';
 import { MAX_DESCRIPTION, withBuiltIn } from './named-rows.js';
+import { contentsOfNamespace } from './namespace-contents.js';
 
 const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
 
@@ -17,14 +16,6 @@ export const namespacesOf = (reader: StateReader): readonly Namespace[] =>
   withBuiltIn(reader.rows(NAMESPACES), [
     { ...NAMESPACE_WIRE.empty, name: DEFAULT_NAMESPACE, description: 'Default shared namespace' },
   ]);
-
-/** Id of any job in the namespace that is not dead or still has non-terminal allocations. */
-export function jobThatUses(reader: StateReader, namespace: string): string | undefined {
-  for (const { id, status } of reader.range(JOBS, { prefix: `${namespace}/` })) {
-    if (status !== 'dead' || ![...allocationsOfJob(reader, { namespace, id })].every(isClientTerminal)) return id;
-  }
-  return undefined;
-}
 
 /** @throws NAMESPACE_REFUSED */
 export function checkNamespace({ name, description, limits }: Namespace): void {
@@ -60,27 +51,23 @@ export class Namespaces {
     return this.#state.transact((tx) => tx.put(NAMESPACES, withKeptLimits(tx, namespace)));
   }
 
-  /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if it has running jobs, CSI volumes or variables, and what a transaction throws */
+  /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if anything in it would be orphaned, and what a transaction throws */
   delete(name: string): Promise<Indexed<void>> {
     if (name === DEFAULT_NAMESPACE) throw refused('can not delete default namespace');
     const { region } = this.#options;
     const requireUnused = (reader: StateReader): true => {
-      if (jobThatUses(reader, name) !== undefined) {
-        // Terraform's provider retries if the message contains `has non-terminal jobs`.
-        throw refused(`namespace ${goQuote(name)} has non-terminal jobs in regions: [${region}]`);
-      }
-      if (hasCsiVolumes(reader, name)) {
-        throw refused(`namespace ${goQuote(name)} has volumes associated with it in regions: [${region}]`);
-      }
-      for (const _ of reader.range(VARIABLES, { prefix: `${name}/` })) {
-        throw refused(`namespace ${goQuote(name)} has variables associated with it in regions: [${region}]`);
-      }
+      const contents = contentsOfNamespace(reader, name).map(
+        ({ what, example, command }) =>
+          `${what} in regions: [${region}], such as ${goQuote(example)} (remove each with "steppe ${command}")`,
+      );
+      if (contents.length > 0) throw refused(`namespace ${goQuote(name)} has ${contents.join('; ')}`);
       return true;
     };
     const remove = (): Promise<Indexed<void>> =>
       this.#state.transact((tx) => {
-        if (!tx.delete(NAMESPACES, name)) throw regionError('NAMESPACE_NOT_FOUND');
+        if (tx.get(NAMESPACES, name) === undefined) throw regionError('NAMESPACE_NOT_FOUND');
         requireUnused(tx);
+        tx.delete(NAMESPACES, name);
         deleteUploadsOf(tx, name);
       });
     // Any wait would let the caller's next write come first.

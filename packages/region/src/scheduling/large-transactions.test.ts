@@ -7,7 +7,7 @@ import { HOST_VOLUMES, NAMESPACES, NODES, UPLOADS, VOLUME_CLAIMS } from '@steppe
 import { Namespaces } from '../jobs/namespaces.js';
 import { NODE_SECRET, RegionFixture } from '../testing/region-fixture.js';
 import { NodeVolumes } from '../volumes/node-volumes.js';
-import { putJobVersion } from './job-rows.js';
+import { deleteJob, putJobVersion } from './job-rows.js';
 
 let engine: MemoryEngine;
 let region: RegionFixture;
@@ -68,8 +68,7 @@ test('a namespace is deleted with its uploads, which stay if it is in use', asyn
   const namespaces = new Namespaces({ region: 'global' }, region.state);
   await expect(namespaces.delete('team')).rejects.toThrow('non-terminal jobs');
   expect(region.state.snapshot().count(UPLOADS)).toBe(30);
-  await region.run({ Namespace: 'team', Stop: true });
-  await region.settle();
+  await region.state.transact((tx) => deleteJob(tx, { namespace: 'team', id: 'web' }));
   await namespaces.delete('team');
   expect(region.state.snapshot().count(UPLOADS)).toBe(0);
 });

@@ -1,10 +1,9 @@
 import { NAMESPACE_WIRE, NODE_POOL_WIRE } from '@steppe/domain';
 import { BUILT_IN_NODE_POOLS, DEFAULT_NAMESPACE } from '@steppe/domain/internal';
 import {
+  contentsOfNamespace,
   deleteManyUploads,
   deleteUploadsOf,
-  hasCsiVolumes,
-  jobThatUses,
   TableReplica,
   usersOfPool,
   type Replica,
@@ -27,8 +26,7 @@ export const JOB_REPLICAS: readonly Replica[] = [
     fetchPath: undefined,
     hashOf: (namespace) => contentOf(NAMESPACE_WIRE.encode(namespace)),
     isShared: () => true,
-    isUsed: (reader, name) =>
-      name === DEFAULT_NAMESPACE || jobThatUses(reader, name) !== undefined || hasCsiVolumes(reader, name),
+    isUsed: (reader, name) => name === DEFAULT_NAMESPACE || contentsOfNamespace(reader, name).length > 0,
     beforeDelete: async (...given) => void (await deleteManyUploads(...given)),
     onDelete: deleteUploadsOf,
   }),
