@@ -342,10 +342,13 @@ const OF_SERVERS: readonly SettingRow[] = [
     'server.default_scheduler_config',
     `scheduler_algorithm memory_oversubscription_enabled reject_job_registration pause_eval_broker node_limit_for_feasibility_checks
      preemption_config.system_scheduler_enabled preemption_config.sysbatch_scheduler_enabled
-     preemption_config.batch_scheduler_enabled preemption_config.service_scheduler_enabled
-     safeguards.hold_csi_volumes safeguards.keep_mount_flags safeguards.halt_drains safeguards.halt_restarts
-     safeguards.strict_namespaces`,
+     preemption_config.batch_scheduler_enabled preemption_config.service_scheduler_enabled`,
     'a new region starts with default_scheduler_config and autopilot',
+  ),
+  testedIn('packages/config/src/validate/region-safeguards.test.ts')(
+    'server.default_scheduler_config.safeguards',
+    'hold_csi_volumes keep_mount_flags halt_drains halt_restarts strict_namespaces',
+    'the safeguard %s can only be true',
   ),
   server(
     'autopilot',

@@ -166,14 +166,14 @@ const server = {
         batch_scheduler_enabled: bool(),
         service_scheduler_enabled: bool(),
       }),
-      /** Steppe only. */
+      /** Steppe only: each can only be true. */
       safeguards: block(
         {
-          hold_csi_volumes: bool(),
-          keep_mount_flags: bool(),
-          halt_drains: bool(),
-          halt_restarts: bool(),
-          strict_namespaces: bool(),
+          hold_csi_volumes: nullableBool(true),
+          keep_mount_flags: nullableBool(true),
+          halt_drains: nullableBool(true),
+          halt_restarts: nullableBool(true),
+          strict_namespaces: nullableBool(true),
         },
         { wire: false },
       ),

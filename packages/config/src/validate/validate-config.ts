@@ -14,6 +14,7 @@ import { dnsProblem, dnsWarnings } from './dns-block.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { otlpProblem, otlpWarnings } from './otlp-block.js';
+import { regionSafeguardProblem } from './region-safeguards.js';
 import { safeguardProblem, taskOptionWarnings } from './task-options.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 import { unusedTlsWarnings } from './unused-tls.js';
@@ -61,6 +62,7 @@ const RULES: readonly Rule[] = [
   clientKeyProblem,
   extensionProblem,
   safeguardProblem,
+  regionSafeguardProblem,
   issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),

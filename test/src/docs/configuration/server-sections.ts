@@ -155,12 +155,11 @@ export const SERVER_SECTIONS: readonly Section[] = [
       'preemption_config.sysbatch_scheduler_enabled': 'The same for `sysbatch` jobs.',
       'preemption_config.batch_scheduler_enabled': 'The same for `batch` jobs.',
       'preemption_config.service_scheduler_enabled': 'The same for `service` jobs.',
-      'safeguards.hold_csi_volumes':
-        'Keeps the CSI volume of an unreachable writer with `replace = false` attached; see [Safeguards](../operating/servers.md#safeguards).',
-      'safeguards.keep_mount_flags': 'Lets jobs only add restrictions to the mount flags of CSI volumes.',
-      'safeguards.halt_drains': 'Makes drains wait for unhealthy replacements.',
-      'safeguards.halt_restarts': 'Stops a rolling restart at an allocation that stays unhealthy.',
-      'safeguards.strict_namespaces': 'Keeps the networks, images, DNS names and apps of namespaces apart.',
+      'safeguards.hold_csi_volumes': 'Has no effect, because the rule always applies. `false` is refused.',
+      'safeguards.keep_mount_flags': 'The same.',
+      'safeguards.halt_drains': 'The same.',
+      'safeguards.halt_restarts': 'The same.',
+      'safeguards.strict_namespaces': 'The same.',
     },
   },
   {

@@ -19,7 +19,7 @@ const VOLUME_REMEDIES = {
   attaching:
     'Repair what the plugin reports; the leader retries by itself. If the secrets of the volume are wrong, submit its file again with the correct ones.',
   detaching:
-    'Repair the cause: unmounting needs the agent and the node plugin on that node, and detaching the controller. Both steps are retried by themselves.',
+    'Repair the cause: unmounting needs the agent and the node plugin on that node, and detaching the controller. Both steps are retried by themselves. If the node is gone for good, switch it off, and run `steppe volume detach -force -namespace=NAMESPACE VOLUME_ID NODE`.',
   deleting:
     'Unless the deletion is still running, finish it with `steppe volume delete -type=csi -namespace=NAMESPACE VOLUME_ID`, which deletes the data. If the storage still exists and you need it, deregister the volume and register it again.',
 };
