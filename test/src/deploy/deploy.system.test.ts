@@ -55,7 +55,7 @@ test.concurrent('values reach the process exactly, outlast later deployments, an
   expect(await deploy(project, '-verbose')).toEqual(ending(0, /Skipping app[^]*Version 0 is deployed/));
 
   writeFiles(project, { 'secrets.txt': 'ODD=changed\nBROKEN=1' });
-  expect(await deploy(project, '-env-file=secrets.txt')).toEqual(
+  expect(await deploy(project, '-env-file=secrets.txt', '-replace-values')).toEqual(
     ending(
       1,
       /loses .*EMPTY[^]*Cannot find module 'a-missing-package'[^]*whole output.\n\n.*was reverted to version 0/,
