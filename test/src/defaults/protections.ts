@@ -83,7 +83,10 @@ export const PROTECTIONS: readonly Protection[] = [
     check: async (region) => {
       await region.run(`setsid -f node -e "${LOGIN_ECHO}" > /dev/null 2>&1`, 'outsider');
       await eventually(() => region.run(`env curl -sf http://${OUTSIDER}:8000`));
-      await region.submit('download', `${shell('cat local/echo')}\nartifact { source = "http://${OUTSIDER}:8000/echo" }`);
+      await region.submit(
+        'download',
+        `${shell('cat local/echo')}\nartifact { source = "http://${OUTSIDER}:8000/echo" }`,
+      );
       expect(await region.outputOf('download')).toBe('login: undefined');
     },
   },
@@ -136,13 +139,17 @@ export const PROTECTIONS: readonly Protection[] = [
   {
     name: 'a volume whose directory is missing is not created again',
     check: async (region) => {
-      await region.run(`printf 'name = "orders"\\ntype = "host"\\n' > /run/orders.hcl; steppe volume create /run/orders.hcl`);
+      await region.run(
+        `printf 'name = "orders"\\ntype = "host"\\n' > /run/orders.hcl; steppe volume create /run/orders.hcl`,
+      );
       const stubs = await region.read<{ ID: string; Name: string }[]>('/v1/volumes?type=host');
       const id = stubs.find(({ Name }) => Name === 'orders')?.ID;
       const { HostPath } = await region.read<{ HostPath: string }>(`/v1/volume/host/${id}`);
       await region.run(`mv ${HostPath} ${HostPath}.unmounted; echo 'id = "${id}"' >> /run/orders.hcl`);
       await region.try('machine', 'steppe volume create -detach /run/orders.hcl');
-      await eventually(async () => expect(await region.read(`/v1/volume/host/${id}`)).toMatchObject({ State: 'pending' }));
+      await eventually(async () =>
+        expect(await region.read(`/v1/volume/host/${id}`)).toMatchObject({ State: 'pending' }),
+      );
       await region.run(`test ! -e ${HostPath}`);
     },
   },

@@ -48,7 +48,10 @@ export class RegionOnHosts {
   /** Submits a batch job whose only task has these lines. */
   submit(id: string, task: string, job = ''): Promise<Outcome> {
     const group = `group "g" {\nrestart { attempts = 0 }\nreschedule { attempts = 0 }\ntask "t" {\n${task}\n}\n}`;
-    return this.try('machine', `steppe job run -detach - <<'END'\njob "${id}" {\ntype = "batch"\n${job}\n${group}\n}\nEND`);
+    return this.try(
+      'machine',
+      `steppe job run -detach - <<'END'\njob "${id}" {\ntype = "batch"\n${job}\n${group}\n}\nEND`,
+    );
   }
 
   /** What the task of a job has printed, once it has printed anything. */

@@ -44,7 +44,9 @@ client { enabled = true ${sharing()} }
 ${lines}
 END
 setsid -f ${program} > /run/agent.log 2>&1`);
-  await eventually(() => region.run('env curl -sf http://127.0.0.1:4646/v1/agent/health || { cat /run/agent.log; false; }'));
+  await eventually(() =>
+    region.run('env curl -sf http://127.0.0.1:4646/v1/agent/health || { cat /run/agent.log; false; }'),
+  );
 }
 
 export const WAYS: readonly Way[] = [

@@ -47,7 +47,7 @@ test('handlers of calls and streams get the output of the schema, or are not cal
   }
 });
 
-test('a listener can refuse or report methods that clients may call without a schema', async () => {
+test('a listener refuses methods that clients may call without a schema', async () => {
   const unchecked = [
     ...endpoints,
     rpcEndpoint(defineRpcMethod<null, null>('Test.Trusted', { callers: ['server'] }), async () => null),
@@ -55,6 +55,4 @@ test('a listener can refuse or report methods that clients may call without a sc
     rpcEndpoint(defineRpcMethod<null, null>('Test.Open', { callers: ['server', 'client'] }), async () => null),
   ];
   await expect(agents.server(unchecked)).rejects.toThrow(/requests: Test.Open$/);
-  await agents.server(unchecked, { withoutSchema: 'warn' });
-  expect(agents.logger.messages('warn')).toEqual([expect.stringMatching(/requests: Test.Open$/)]);
 });

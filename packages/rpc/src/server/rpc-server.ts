@@ -49,11 +49,6 @@ export interface RpcServerOptions extends RpcSessionOptions {
    * `limits.rpc_handshake_timeout`.
    */
   readonly handshakeTimeoutMs?: number;
-  /**
-   * Treatment of endpoints that client agents may call and whose method has no `schema`: `refuse` makes the constructor
-   * throw, `warn` logs their names. Default: `refuse`.
-   */
-  readonly withoutSchema?: 'refuse' | 'warn';
   /** Asked before each call is handled. Default: all calls are admitted. */
   readonly admit?: CallAdmission;
   /** Asked once a peer's certificate or key is verified. Returns a reason to refuse it; may also close the socket later. */
@@ -194,10 +189,8 @@ export class RpcServer implements Startable {
     const names = this.#deps.endpoints
       .filter(({ method }) => method.callers.includes('client') && method.schema === undefined)
       .map(({ method }) => method.name);
-    if (names.length === 0) return;
-    const message = `client agents may call RPC methods without a schema for their requests: ${names.join(', ')}`;
-    if (this.#options.withoutSchema !== 'warn') throw new Error(message);
-    this.#deps.logger.warn(message);
+    if (names.length > 0)
+      throw new Error(`client agents may call RPC methods without a schema for their requests: ${names.join(', ')}`);
   }
 
   async #accept(raw: Socket): Promise<void> {
