@@ -3,9 +3,9 @@ import { StatusPing } from '@steppe/agent-core/internal';
 import { Http2RpcClient, type RpcSecurity } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';
 import { eventually } from '@steppe/testing';
+import express from 'express';
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
-import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { WebSocket } from 'ws';
 import { tlsFixture } from '../kit/agent-config.js';
@@ -30,13 +30,12 @@ async function startServer(texts: readonly string[], host?: string): Promise<Con
 
 /** Serves the API on connections that seem to come from another host. @returns their host and port */
 async function serveOtherHost({ agent }: ConfiguredAgent): Promise<string> {
-  const server = createServer(agent.requestHandler)
+  const app = express().use(agent.requestHandler);
+  const server = app
+    .listen(0, '127.0.0.1')
     .on('connection', (socket) => Object.defineProperty(socket, 'remoteAddress', { value: '192.0.2.9' }))
-    .on(
-      'upgrade',
-      agent.upgradeHandlerAt('/', (_request, _response, next) => next()),
-    );
-  await once(server.listen(0, '127.0.0.1'), 'listening');
+    .on('upgrade', agent.upgradeHandlerAt('/', app));
+  await once(server, 'listening');
   cluster.onStop(() => server.close().closeAllConnections());
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
 }

@@ -33,6 +33,7 @@ skipUnless(
     await etcd.start();
     const common = `acl { enabled = true } server {
       encrypt = "${CLUSTER_KEY}"
+      client_introduction { enforcement = "strict" }
       state { engine = "etcd" etcd { addresses = ${JSON.stringify(etcd.addresses)} } }
     }`;
     leader = await startIssuer(cluster, ca, {

@@ -13,6 +13,7 @@ import { request } from 'node:https';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import type { PeerCertificate, TLSSocket } from 'node:tls';
+import { ANY_NODE } from '../kit/agent-config.js';
 import type { Cluster } from '../kit/cluster.js';
 import {
   embedAgent,
@@ -91,12 +92,12 @@ async function startMachine(
   const hosts = role === 'server' ? [host, 'api.example', '127.9.9.9'] : [];
   const file = await writeTlsFiles(cluster.directory, ca, { role, hosts, ageHours });
   const tls = `tls {
-      http = true rpc = true verify_server_hostname = true auto_renew = true
+      http = true rpc = true auto_renew = true
       ca_file = "${file('ca')}" cert_file = "${file('cert')}" key_file = "${file('key')}"
       ${role === 'server' ? `ca_key_file = "${file('ca-key')}" certificate_ttl = "20h"` : ''}
     }`;
   const agent = await (role === 'server'
-    ? embedAgent(cluster, [SERVER_ROLE, tls, settings], { ...options, host })
+    ? embedAgent(cluster, [SERVER_ROLE, ANY_NODE, tls, settings], { ...options, host })
     : embedWorker(cluster, `${tls} ${settings}`, { ...options, host }));
   return {
     ...agent,

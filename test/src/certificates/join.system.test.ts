@@ -121,6 +121,7 @@ test('a client gets no secret, and no name or address of a server', async () => 
       'Region',
       'Role',
       'Servers',
+      'StrictNamespaces',
     ]);
     expect(namesIn(Certificate)).toEqual({
       dnsNames: ['client.global.nomad', 'localhost'],

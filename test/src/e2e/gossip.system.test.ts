@@ -17,6 +17,7 @@ function addServer(name: string, host: string, text: string): BuiltAgent {
   const config = `
     region = "${name}"
     leave_on_interrupt = true
+    insecure = true
     server {
       enabled = true
       bootstrap_expect = 1

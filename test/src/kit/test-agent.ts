@@ -43,6 +43,8 @@ const ENGINES = { DOCKER_HOST, CONTAINER_HOST };
 const ANY_PORTS: Layer = { ports: { http: 0, rpc: 0, serf: 0 } };
 const LOOPBACK: Layer = {
   bindAddr: '127.0.0.1',
+  // With ACLs, even development agents would need a key to join each other.
+  insecure: true,
   limits: { httpMaxConnsPerClient: 0 },
   advertise: { http: '127.0.0.1', rpc: '127.0.0.1', serf: '127.0.0.1' },
 };
@@ -67,9 +69,7 @@ export const startWorkerAgent = (options: TestAgentOptions = {}): Promise<TestAg
 
 async function start(kind: readonly Layer[], options: TestAgentOptions, app: App): Promise<TestAgent> {
   const { tokens = {} } = options;
-  // With ACLs, even development agents would need a key to join each other.
-  const acl: Layer =
-    options.tokens === undefined ? {} : { acl: { enabled: true, tokenMinExpirationTtlMs: 1 }, insecure: true };
+  const acl: Layer = options.tokens === undefined ? {} : { acl: { enabled: true, tokenMinExpirationTtlMs: 1 } };
   const layers = [LOOPBACK, ...kind, options.settings ?? {}, acl];
   const merged = layers.reduce(withSettings, { ...defaultAgentConfig(), devMode: true });
   // Port zero is not valid in a configuration, so it is set afterwards.

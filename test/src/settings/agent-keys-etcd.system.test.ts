@@ -26,7 +26,7 @@ describeWithEtcd('an external etcd', () => {
   const call = async <T>(path: string, body: object): Promise<T> =>
     (await fetch(`http://${address}/v3/${path}`, { method: 'POST', body: JSON.stringify(body) })).json() as T;
   const start = (text: string, at = address) =>
-    embedServer(cluster, `server { state { engine = "etcd" etcd { addresses = ["${at}"] ${text} } } }`);
+    embedServer(cluster, `insecure = true server { state { engine = "etcd" etcd { addresses = ["${at}"] ${text} } } }`);
 
   test('gets the keys below prefix, with a lease of lease_ttl', async () => {
     await start('prefix = "/own" lease_ttl = "77s"');
