@@ -51,8 +51,8 @@ const module = new ContainerModule(({ bind }) => {
     acl,
     handle,
   });
-  const filtered = { requires: [], filteredBy: 'nothing' };
-  const routes = Object.entries(HANDLERS).map(([name, handle]) => route(name, filtered, handle));
+  const passed = { requires: [{ label: 'nothing', of: () => undefined }] };
+  const routes = Object.entries(HANDLERS).map(([name, handle]) => route(name, passed, handle));
   bind<unknown>(HttpRouteContribution).toConstantValue({ routes: [...routes, route('open', undefined)] });
   bind<unknown>(HttpRouteContribution).toConstantValue({
     routes: [route('empty', { requires: [] }), route('read', AGENT_READ), route('later', checkedByHandler('own'))],
