@@ -21,7 +21,8 @@ const FILES = {
   'server.hcl': `server { enabled = true bootstrap_expect = 1 heartbeat_grace = "10m" ${KEY} }`,
   'client.hcl': `server { ${KEY} }
     client { enabled = true servers = ["${ADDRESSES.server}"] cgroup_parent = "hand-${randomUUID()}" gc_disk_usage_threshold = 100 }`,
-  'shop/package.json': '{ "name": "shop", "scripts": { "start": "node server.js" } }',
+  'shop/package.json':
+    '{ "name": "shop", "scripts": { "start": "node server.js" }, "steppe": { "domain": "shop.example.com" } }',
   'shop/server.js': `const start = require('crypto').randomUUID();
     require('http').createServer((_, reply) => reply.end(process.env.WORD + ' ' + start)).listen(process.env.PORT);`,
   'shop.env': 'WORD=open',
@@ -79,7 +80,7 @@ skipUnless(
     }
     await on('server', `NOMAD_TOKEN=$(steppe acl bootstrap -t '{{ .SecretID }}')`);
     await eventually(async () => expect(await api('/v1/nodes')).toMatchObject([{ Status: 'ready' }]));
-    const flags = '-isolation=process -domain=shop.example.com -env-file=/run/shared/shop.env';
+    const flags = '-isolation=process -env-file=/run/shared/shop.env';
     await on('server', `steppe deploy -detach ${flags} /run/shared/shop`);
     page = await eventually(async () => {
       const text = await visit('outsider');

@@ -61,7 +61,8 @@ export { checkReplaceable, readPem, replaceCaFile, replacePem } from '../certifi
 export { proxyAgent } from '../proxy/proxy-agent.js';
 export { Reloader } from '../reload/reloader.js';
 export { clientKeyId, CLIENT_KEYS_ATTRIBUTE } from '../rpc/client-keys.js';
-export { keyringFile, NO_CLUSTER_KEY, staysAlone } from '../rpc/lone-server.js';
+export { isEmbedded, memberDir, runsMember } from '../identity/state-engine.js';
+export { keyringFile, lacksClusterKey, NO_CLUSTER_KEY, staysAlone } from '../rpc/lone-server.js';
 export { RpcCertificates } from '../rpc/rpc-certificates.js';
 export { findUndecodableTlsFiles, validateTls } from '../tls/validate-tls.js';
 export { nextAllocationsQuery } from '../rpc/next-allocations-query.js';

@@ -3,6 +3,7 @@ import { isLocalPeer } from '@steppe/runtime/internal';
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { serverDir } from '../identity/create-identity.js';
+import { isEmbedded } from '../identity/state-engine.js';
 
 export const NO_CLUSTER_KEY =
   'this server has no cluster key, so it accepts no other server: give all servers the same server { encrypt = "KEY" } ' +
@@ -21,3 +22,6 @@ export function staysAlone(config: AgentConfig): boolean {
   const isOnLoopback = [addresses.rpc, addresses.serf].every((remoteAddress) => isLocalPeer({ remoteAddress }));
   return !(devMode && acl.enabled !== true && isOnLoopback);
 }
+
+/** Whether a server cannot start, because it would stay alone although it shares its state with others. */
+export const lacksClusterKey = (config: AgentConfig): boolean => staysAlone(config) && !isEmbedded(config);

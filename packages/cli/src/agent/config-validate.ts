@@ -1,4 +1,4 @@
-import { validateTls } from '@steppe/agent-core/internal';
+import { lacksClusterKey, NO_CLUSTER_KEY, validateTls } from '@steppe/agent-core/internal';
 import { diskFiles, machineInterfaces, type AgentConfig, type LoadedConfig } from '@steppe/config';
 import { loadForValidation } from '@steppe/config/internal';
 import { resolveModule } from '@steppe/extension/internal';
@@ -26,7 +26,10 @@ export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Comma
         if (program === 'steppe-worker' && config.server.enabled)
           throw new Error('it enables the server role, which steppe-worker does not have');
         const ofTls = validateTls(config, Date.now()).map((warning) => `WARNING: ${warning}`);
-        for (const warning of [...warnings, ...ofTls, ...missingExtensions(config)]) io.writeError(`${warning}\n`);
+        // The key may come from a flag, or from a file that only the real machine has.
+        const ofKey = lacksClusterKey(config) ? [`WARNING: The agent would not start: ${NO_CLUSTER_KEY}`] : [];
+        for (const warning of [...warnings, ...ofTls, ...ofKey, ...missingExtensions(config)])
+          io.writeError(`${warning}\n`);
         if (!config.files.every(isFromSetup)) io.writeError(describeStricterDefaults(loaded));
       } catch (error) {
         throw new Error(`Configuration is not valid: ${errorMessage(error)}`, { cause: error });

@@ -1,4 +1,4 @@
-import { staysAlone } from '@steppe/agent-core/internal';
+import { isEmbedded, staysAlone } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { isLocalPeer } from '@steppe/runtime/internal';
 import type { SafeDefault } from './safe-default.js';
@@ -6,25 +6,25 @@ import type { SafeDefault } from './safe-default.js';
 /** A default whose effect depends on the agent's configuration, or on what no job shows. */
 export interface AgentDefault extends SafeDefault {
   /** Whether running work can fail as soon as the agent has the rule. */
-  readonly isAbrupt?: (config: AgentConfig) => boolean;
+  readonly isAbrupt?: boolean;
 }
 
 const isClient = ({ client }: AgentConfig): boolean => client.enabled;
 
 export const AGENT_DEFAULTS: readonly AgentDefault[] = [
   {
-    rule: 'A server without a cluster key accepts no other server, and does not start with etcd. Give all servers the same server.encrypt',
+    rule: 'A server without server.encrypt gossips with nobody, not even with other regions',
     line: 'insecure = true',
     setting: 'insecure',
-    matters: staysAlone,
-    isAbrupt: ({ server }) => server.bootstrapExpect !== 1 || server.state.engine === 'etcd',
+    matters: (config) => staysAlone(config) && isEmbedded(config),
+    isAbrupt: true,
   },
   {
     rule: 'The certificate of a client agent must name client.REGION.nomad',
     line: 'tls { verify_server_hostname = false }',
     setting: 'tls.verifyServerHostname',
     matters: ({ tls }) => tls.rpc && !tls.autoRenew,
-    isAbrupt: () => true,
+    isAbrupt: true,
   },
   {
     rule: 'Without ACLs or client certificates, other hosts get only the health and the status',
@@ -33,7 +33,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     matters: ({ tls, addresses }) =>
       !(tls.http && tls.verifyHttpsClient) &&
       !addresses.http.split(/\s+/).every((remoteAddress) => isLocalPeer({ remoteAddress })),
-    isAbrupt: () => true,
+    isAbrupt: true,
   },
   {
     rule: 'A new node needs a token from `steppe node intro create`',
@@ -52,7 +52,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     line: 'dns { share_short_names = true }',
     setting: 'dns.shareShortNames',
     matters: ({ dns }) => dns.enabled && dns.namespaces.length > 1,
-    isAbrupt: () => true,
+    isAbrupt: true,
   },
   {
     rule: "Of the agent's variables, tasks inherit only PATH, HOME, JAVA_HOME, and those of the locale, proxies and CAs",

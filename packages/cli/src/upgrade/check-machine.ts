@@ -1,4 +1,4 @@
-import { findUndecodableTlsFiles } from '@steppe/agent-core/internal';
+import { findUndecodableTlsFiles, lacksClusterKey, NO_CLUSTER_KEY } from '@steppe/agent-core/internal';
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
@@ -29,8 +29,8 @@ export async function checkAgent({ paths, loaded }: Installation, host: SetupHos
     askLocalVersion(paths, config, signal),
   );
   const found = { subject, loaded: loaded.value, runningVersion };
-  const undecodable = findUndecodableTlsFiles(config);
-  if (undecodable.length > 0) return { ...found, problems: undecodable, warnings: [] };
+  const problems = [...findUndecodableTlsFiles(config), ...(lacksClusterKey(config) ? [NO_CLUSTER_KEY] : [])];
+  if (problems.length > 0) return { ...found, problems, warnings: [] };
   if (config.extension.length === 0) return { ...found, problems: [], warnings: [] };
   const candidate = { paths, dataDir: config.dataDir, layout: findLayout(paths, config, host) };
   const { problem, warnings } = await tryVersion(candidate, host);

@@ -21,7 +21,7 @@ const CHOICE = 'Write the setting with any value, also the default, to go on.';
 
 export function findDefaultEffects(loaded: LoadedConfig): DefaultEffects {
   const unchosen = AGENT_DEFAULTS.filter((each) => isUnchosen(each, loaded));
-  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt?.(loaded.config) === true);
+  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt === true);
   return {
     obstacles: [...abrupt.map((each) => `${describeDefault(each)}. ${CHOICE}`), ...findFailingTasks(loaded)],
     changes: unchosen.filter((each) => !abrupt.includes(each)).map(describeDefault),

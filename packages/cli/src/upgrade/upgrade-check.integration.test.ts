@@ -148,11 +148,16 @@ test('a record that cannot be read does not pass for checked', async () => {
   expect(await check(['-from=0.6.0'], { files: { 'client/allocs/a.json': '{' } })).toMatchObject({ code: 1, out });
 });
 
-test('servers without a cluster key fail the check, and a lone one gets a note', async () => {
-  const server = (count: number) => ({ config: `server { enabled = true bootstrap_expect = ${count} }` });
-  const out = expect.stringContaining('insecure = true');
-  expect(await check(['-from=0.6.0'], server(3))).toMatchObject({ code: 1, out });
-  expect(await check(['-from=0.6.0'], server(1))).toMatchObject({ code: 0, out });
+test.each([
+  [3, '', 1],
+  [3, 'insecure = false', 1],
+  [3, 'insecure = true', 0],
+  [1, '', 1],
+  [1, 'insecure = false', 0],
+])('one of %i servers without a cluster key, with %j, gets the exit code %i', async (count, line, code) => {
+  const config = `${line}\nserver { enabled = true bootstrap_expect = ${count} }`;
+  const result = await check(['-from=0.6.0'], { config });
+  expect([result.code, result.out.includes('insecure = true')]).toEqual([code, code === 1]);
 });
 
 test.each([

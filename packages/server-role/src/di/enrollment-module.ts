@@ -1,5 +1,5 @@
 import { AgentIdentity } from '@steppe/agent-core/di';
-import { CertificateIssuer, NodeRenewCertificate, StatusJoinEndpoint } from '@steppe/agent-core/internal';
+import { CertificateIssuer, isEmbedded, NodeRenewCertificate, StatusJoinEndpoint } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { HealthWatch } from '@steppe/region/internal';
 import { Enrollment, JoinEndpoints, JoinStatus } from '@steppe/region-api/internal';
@@ -10,7 +10,7 @@ import { StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { NodeConnections } from '../rpc/node-connections.js';
-import { isEmbedded, readEtcdClusterId } from '../state/member-settings.js';
+import { readEtcdClusterId } from '../state/member-settings.js';
 
 const ASK_TIMEOUT_MS = 3_000;
 

@@ -2,12 +2,15 @@ import { BUILD } from '@steppe/agent-core';
 import {
   FatalErrors,
   InstalledVersion,
+  isEmbedded,
   JoinResolver,
   keyringFile,
+  lacksClusterKey,
   LocalMember,
   memberName,
   NO_CLUSTER_KEY,
   RpcCertificates,
+  runsMember,
   serverDir,
   staysAlone,
 } from '@steppe/agent-core/internal';
@@ -32,7 +35,6 @@ import { refuseLockout } from '../membership/key-holders.js';
 import { memberGuard } from '../membership/member-guard.js';
 import { RemovedServers } from '../membership/removed-servers.js';
 import { resolvingMembership } from '../membership/resolving-membership.js';
-import { isEmbedded, runsMember } from '../state/member-settings.js';
 
 const KeyGuard = token<NonNullable<GossipPoolOptions['keyGuard']>>('@steppe/server-role/KeyGuard');
 
@@ -51,7 +53,7 @@ export const membershipModule = new ContainerModule(({ bind }) => {
     ({ config, identity, addresses, hold, keyGuard }) => {
       const { server, ports } = config;
       const isAlone = staysAlone(config);
-      if (isAlone && !isEmbedded(config)) throw new Error(NO_CLUSTER_KEY);
+      if (lacksClusterKey(config)) throw new Error(NO_CLUSTER_KEY);
       const directory = serverDir(config);
       const advertisesOuter =
         (addresses.gossipHost === config.advertise.outer || isPublicAddress(addresses.gossipHost)) &&

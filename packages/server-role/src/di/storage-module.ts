@@ -1,5 +1,12 @@
 import { AgentAddresses, AgentIdentity, HealthCheck } from '@steppe/agent-core/di';
-import { progressCheck, RequestAdmission, RpcCertificates, serverDir, StatusPing } from '@steppe/agent-core/internal';
+import {
+  progressCheck,
+  RequestAdmission,
+  RpcCertificates,
+  runsMember,
+  serverDir,
+  StatusPing,
+} from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
 import { StateReads } from '@steppe/region/internal';
@@ -13,7 +20,7 @@ import { LeaderContact } from '../cluster/leader-contact.js';
 import { OutdatedServers } from '../cluster/outdated-servers.js';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
 import { IdentityHold } from '../identity/identity-hold.js';
-import { memberSettings, runsMember } from '../state/member-settings.js';
+import { memberSettings } from '../state/member-settings.js';
 import { StoredMembershipRules } from '../state/membership-rules.js';
 import { ServerStartup } from '../state/server-startup.js';
 import { stateSettings } from '../state/state-settings.js';

@@ -1,12 +1,11 @@
 import type { AgentIdentity } from '@steppe/agent-core';
-import { memberName, serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
+import { memberDir, memberName, runsMember, serverDir, type RpcCertificates } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { clusterTls, createMemberState, type KnownServer, type TunnelTls } from '@steppe/etcd-members';
 import { MemberStateFile } from '@steppe/etcd-members/internal';
 import { parseServerMember, type Membership } from '@steppe/gossip';
 import type { StateOptions } from '@steppe/state';
 import { Secret } from '@steppe/values';
-import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isSteppeServer } from '../cluster/server-peers.js';
 import type { StoredMembershipRules } from './membership-rules.js';
@@ -25,26 +24,9 @@ const LINGER_MS = 300_000;
 /** A publicly known key, for servers with `insecure = true`. */
 const NO_KEY = new Secret('insecure');
 
-/** Whether a server runs an etcd member itself, or did in its previous run and may have to migrate its state back. */
-export function runsMember(config: AgentConfig): boolean {
-  const { state, bootstrapExpect } = config.server;
-  const directory = serverDir(config);
-  if (directory === undefined) return false;
-  if (state.engine === 'etcd') return state.etcd.addresses.length === 0;
-  return state.engine === '' && (bootstrapExpect > 1 || existsSync(join(memberDir(directory), 'member.json')));
-}
-
-/** Whether the state is stored on this server only, so that the region cannot have other servers. */
-export function isEmbedded(config: AgentConfig): boolean {
-  return config.server.state.engine !== 'etcd' && !runsMember(config);
-}
-
 /** Empty for a server without an etcd member. */
 export const readEtcdClusterId = (config: AgentConfig): string =>
   runsMember(config) ? (new MemberStateFile(memberDir(serverDir(config) ?? '')).record?.cluster.id ?? '') : '';
-
-/** Directory of a server's etcd member, within its data directory. */
-const memberDir = (directory: string): string => join(directory, 'etcd');
 
 /** Settings for a server that stores the state together with the others, in etcd members that they run. */
 export function memberSettings(config: AgentConfig, sources: MemberSources): StateOptions {
