@@ -35,12 +35,17 @@ test('a domain that is added later closes the port, unless the app has opened it
 test.each([
   ['its agent does not run as root', 'its agent does not run as root'],
   [undefined, 'its agent lacks the fingerprinter'],
-])('a node that changes to the attribute %j keeps its instances with a warning, and gets no others', async (attribute, text) => {
-  const shop = await Shop.create(DOMAIN);
-  await shop.succeed('deploy');
-  await shop.node.register({ 'nomad.private_ports': attribute });
-  const { out, error } = await shop.succeed('app status');
-  expect(error).toMatch(new RegExp(`open to everybody who reaches the node \\S+: ${text}`));
-  expect(out).not.toContain('only from');
-  expect((await shop.write({ 'server.js': '// 2' }).run('deploy')).error).toContain('or -private-port=false for an app');
-});
+])(
+  'a node that changes to the attribute %j keeps its instances with a warning, and gets no others',
+  async (attribute, text) => {
+    const shop = await Shop.create(DOMAIN);
+    await shop.succeed('deploy');
+    await shop.node.register({ 'nomad.private_ports': attribute });
+    const { out, error } = await shop.succeed('app status');
+    expect(error).toMatch(new RegExp(`open to everybody who reaches the node \\S+: ${text}`));
+    expect(out).not.toContain('only from');
+    expect((await shop.write({ 'server.js': '// 2' }).run('deploy')).error).toContain(
+      'or -private-port=false for an app',
+    );
+  },
+);

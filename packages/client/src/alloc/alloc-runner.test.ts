@@ -366,7 +366,7 @@ describe('identity tokens', () => {
             identity({ name: 'vault', env: true, file: true }),
             identity({ name: 'aws', file: true, filepath: 'local/aws.jwt' }),
           ],
-          config: { a: '${NOMAD_TOKEN}', b: '${NOMAD_TOKEN_vault}' },
+          config: { script: 'echo ${NOMAD_TOKEN} ${NOMAD_TOKEN_vault}' },
         }),
         exampleTask('none', { identity: identity() }),
       ],
@@ -382,7 +382,7 @@ describe('identity tokens', () => {
       [`${ALLOC_ID}/both/secrets/nomad_vault.jwt`]: 'jwt-of-both-vault',
       [`${ALLOC_ID}/both/local/aws.jwt`]: 'jwt-of-both-aws',
     });
-    expect(driver.tasks.get('both')?.start.config).toEqual({ a: '${NOMAD_TOKEN}', b: '${NOMAD_TOKEN_vault}' });
+    expect(driver.tasks.get('both')?.start.config).toEqual({ script: 'echo ${NOMAD_TOKEN} ${NOMAD_TOKEN_vault}' });
     expect(JSON.stringify([runner.record, runner.report, logger.lines])).not.toContain('jwt-of');
   });
 

@@ -128,6 +128,7 @@ test('merges meta of job, group and task, most specific first, under both spelli
 test.each<[Partial<Task>, string]>([
   [{ env: { A: 'x:${secret.db.password}' } }, '${secret.db.password} in env A'],
   [{ env: { A: '${secret.db["a b"]}' } }, '${secret.db["a b"]} in env A'],
+  [{ meta: { a: '${secret.db.password}' } }, 'which gets no secrets,'],
   [{ config: { args: ['-c', 'login ${secret.db.password}'] } }, '${secret.db.password} in config'],
   [{ config: { args: ['--requirepass', '${PASSWORD}'] } }, '${PASSWORD} in config'],
   [{ config: { auth: [{ password: '${ meta.password }' }] } }, '${ meta.password } in config'],

@@ -67,6 +67,11 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   if (input.isFinal === true) {
     for (const [name, text] of Object.entries(task.env))
       if (!Object.hasOwn(added, name)) refuseReference(unresolvedInText(text, scope), `env ${name}`);
+    for (const [key, text] of Object.entries({ ...job.meta, ...group.meta, ...task.meta }))
+      refuseReference(
+        unresolvedInText(text, () => undefined),
+        `meta ${key}, which gets no secrets,`,
+      );
     refuseReference(unresolvedInConfig(task.config, configScope), 'config');
   }
   return { env, config: config as TaskEnvironment['config'] };

@@ -30,6 +30,14 @@ test('only single addresses of machines reach nft', async () => {
   expect(added()).toEqual(['admitted4 { 10.0.0.2 }', 'admitted6 { fd00::2 }']);
 });
 
+test('the addresses of tasks are filtered, although they are not local', async () => {
+  const { filter, scripts, added } = createFilter();
+  const inner = ['172.26.64.2', 'fd00::2'].map((address) => ({ address, port: 80 }));
+  await filter.apply({ tcp: [], udp: [], admitted: [], inner });
+  expect(added()).toEqual(['inner4 { 172.26.64.2 . 80 }', 'inner6 { fd00::2 . 80 }']);
+  expect(scripts[0]).toContain('ip daddr . udp dport @inner4 ct state new jump outsiders');
+});
+
 test('no port of SSH is covered', async () => {
   const { filter, added } = createFilter({
     ss: 'LISTEN 0 128 [::]:2201 [::]:* users:(("sshd",pid=7,fd=4))\nLISTEN 0 511 *:8080 *:* users:(("node",pid=8,fd=9))',

@@ -10,7 +10,7 @@ export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePor
   const findProblem = (): string | undefined => privatePortsProblem(allocation.current().node.attributes);
   const coverGroup = async (): Promise<void> => {
     const { address, addressIpv6 } = allocation.network() ?? {};
-    if (address) await ports.cover(allocation.current(), '', [address, addressIpv6 ?? address], {});
+    if (address) await ports.cover(allocation.current(), '', addressIpv6 ? [address, addressIpv6] : [address], {});
   };
   const update = (): void => {
     // The filter repeats what has failed.

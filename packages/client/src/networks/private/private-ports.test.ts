@@ -5,6 +5,7 @@ import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, deferCleanup, eventually, RecordingLogger, SimClock } from '@steppe/testing';
 import { join } from 'node:path';
 import type { FilteredPorts } from './filter-table.js';
+import { privatePortsHook } from './private-ports-hook.js';
 import { PrivatePorts } from './private-ports.js';
 
 const FRESH = { isRestored: false, signal: new AbortController().signal };
@@ -133,9 +134,13 @@ test('an update in place closes the port that it gives to the ingress', async ()
 
 test('a port is closed in the networks of its group and its containers', async () => {
   const node = await startNode();
-  await node.ports.claim(OWN, FRESH);
-  await node.ports.cover(OWN, '', ['172.26.64.2'], {});
-  await node.ports.cover(OWN, 'db', ['10.88.0.2'], { a: 5432 });
+  const task = { name: 'db', running: () => ({ network: { address: '10.88.0.2', ports: { a: 5432 } } }) };
+  const current = () => ({ ...OWN, node: { attributes: { 'nomad.private_ports': 'true' } } });
+  const context = { current, tasks: () => [], network: () => ({ address: '172.26.64.2' }) };
+  const hook = privatePortsHook(context as never, node.ports);
+  await hook?.setUp?.(FRESH);
+  await hook?.prepare?.();
+  await hook?.forTask?.(task as never)?.started?.();
   expect(node.table?.inner).toMatchObject([
     { address: '172.26.64.2', port: 8443 },
     { address: '10.88.0.2', port: 5432 },
