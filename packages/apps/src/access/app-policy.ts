@@ -28,7 +28,7 @@ const JOB_PATHS = 'nomad/jobs/';
 const OWN_NAMESPACE = 'Give the app a namespace of its own';
 
 /** The length keeps the app `b-c` in the namespace `a` apart from the app `c` in `a-b`. */
-const policyName = ({ app, namespace }: App): string => `deploy-${namespace}-${app}-${app.length}`;
+export const policyName = ({ app, namespace }: App): string => `deploy-${namespace}-${app}-${app.length}`;
 
 /** Creates the policy with which `steppe deploy` and `steppe app` work for one app. @returns its name */
 export async function applyAppPolicy(

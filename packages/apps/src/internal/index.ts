@@ -83,3 +83,4 @@ export { listHelper } from '../uploads/helper-files.js';
 export { backUpVolumes, saveVolume } from '../volumes/save-volumes.js';
 export { compressWithLabel } from '../volumes/archive-label.js';
 export { labelOf, restoreVolume } from '../volumes/volume-archive.js';
+export { policyName } from '../access/app-policy.js';

@@ -23,7 +23,7 @@ export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promis
     ({ Stop, ParentID }) => !Stop && !ParentID,
   );
   const concerned = new Map<JobNote, string[]>(JOB_NOTES.map((note) => [note, []]));
-  const region = await readRegionFacts(client, options);
+  const region = await readRegionFacts(client, stubs, options);
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace }, options)).catch((error: unknown) => {

@@ -8,15 +8,20 @@ const ROUTED = {
   Networks: [{ DynamicPorts: [{ Label: 'http' }] }],
   Services: [{ Name: 'web', Provider: 'nomad', PortLabel: 'http', Tags: ['traefik.enable=true'] }],
 };
+const CI = { policies: ['deploy-team-web-3'] };
 const SERVED = { served: ['team'] };
 const UNFILTERED = { ...SERVED, unfiltered: new Set(['team/web']) };
 const task = (fields: object) => ({ Tasks: [{ Name: 't', Driver: 'exec', ...fields }] });
 const args = (...texts: readonly string[]) => ({ Config: { args: texts } });
 const template = (EmbeddedTmpl: string) => ({ Templates: [{ Envvars: true, EmbeddedTmpl }] });
 
-test.each<[object, object, readonly string[]]>([
+test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]]>([
   [task({}), {}, []],
-  [task({}), { namespaces: [BAN] }, ['obstacle: Its namespace bans']],
+  [task({}), { namespaces: [BAN] }, ['note: Its namespace bans']],
+  [{ Job: { Periodic: { Spec: '@daily' } } }, { namespaces: [BAN] }, ['obstacle: Its namespace bans']],
+  [{}, { ...CI, jobs: [{ Namespace: 'team', ID: 'web/cron' }] }, []],
+  [{}, { ...CI, jobs: [{ Namespace: 'team', ID: 'other' }] }, ['note: The CI token']],
+  [{ Volumes: { a: { Type: 'csi', AccessMode: 'single-node-writer' } } }, {}, ['note: If the plugin']],
   [{ Networks: [{ Mode: 'bridge' }] }, { namespaces: [BAN] }, []],
   [ROUTED, {}, []],
   [ROUTED, SERVED, ['note: An upgraded node closes']],
@@ -29,10 +34,22 @@ test.each<[object, object, readonly string[]]>([
   [task(args('${NOMAD_PORT_http}', '${meta.rack}', '${HOME}', '-c', '${i}')), {}, []],
   [task({ ...args('${password}'), ...template('password=1 # a comment') }), {}, []],
   [task(template('A=1#a comment')), {}, ['note: In a template']],
-  [{ Volumes: { a: { Type: 'csi', MountOptions: { MountFlags: ['uid=1'] } } } }, {}, ['note: A job can only add']],
+  [
+    { Volumes: { a: { Type: 'csi', ReadOnly: true, MountOptions: { MountFlags: ['uid=1'] } } } },
+    {},
+    ['note: A job can only add'],
+  ],
 ])('a group with %j in a region with %j gets %j', (group, facts, expected) => {
-  const job = { ID: 'web', Namespace: 'team', TaskGroups: [{ Name: 'g', ...group }] } as unknown as Job;
-  const region = { nodes: [], namespaces: [], served: [], unfiltered: new Set<string>(), ...facts };
+  const job = { ID: 'web', Namespace: 'team', ...group.Job, TaskGroups: [{ Name: 'g', ...group }] } as unknown as Job;
+  const region = {
+    jobs: [],
+    policies: [],
+    nodes: [],
+    namespaces: [],
+    served: [],
+    unfiltered: new Set<string>(),
+    ...facts,
+  };
   const found = DEFAULT_NOTES.filter(({ applies }) => applies(job, region));
   expect(found.map(({ isObstacle, text }) => `${isObstacle === true ? 'obstacle' : 'note'}: ${text}`)).toEqual(
     expected.map((text) => expect.stringContaining(text)),

@@ -1,5 +1,6 @@
 // The notes about what safe defaults affect, beyond the settings of an agent.
 import { unresolvedInConfig, unresolvedInText } from '@steppe/agent-core/internal';
+import { policyName } from '@steppe/apps/internal';
 import { JOB_WIRE, type Job, type Task } from '@steppe/domain';
 import {
   BACKUPS_NAMESPACE,
@@ -52,16 +53,23 @@ function hasUnresolved({ config, env, secrets, templates }: Task, inherited: Reg
   return found.some((each) => each !== undefined);
 }
 
+const BAN =
+  'Its namespace bans the network mode "host", which a group without a network block uses. Add network { mode = "bridge" } and remove network_mode, or lift the ban.';
+const isTemplate = ({ periodic, parameterized }: Job): boolean => (periodic ?? parameterized) !== undefined;
+const evadesBan: Test = (job, { namespaces }) =>
+  hostNetworkProblems(
+    job,
+    namespaces.find(({ name }) => name === job.namespace),
+  ).length > 0;
+
+const SHARED = /reader-only|multi-node-multi-writer/;
 const UPPER_CASE = /^[A-Z][A-Z\d_]*$/;
 
 export const DEFAULT_NOTES: readonly JobNote[] = [
-  obstacle(
-    (job, { namespaces }) =>
-      hostNetworkProblems(
-        job,
-        namespaces.find(({ name }) => name === job.namespace),
-      ).length > 0,
-    'Its namespace bans the network mode "host", which a group without a network block uses, so the job can no longer be changed, scaled or launched. Add network { mode = "bridge" } and remove network_mode, or lift the ban.',
+  obstacle((job, region) => isTemplate(job) && evadesBan(job, region), `${BAN} The job would no longer be launched.`),
+  note(
+    (job, region) => !isTemplate(job) && evadesBan(job, region),
+    `${BAN} The job keeps running, but cannot be changed or scaled until then.`,
   ),
   obstacle(
     (job, { served, unfiltered }) =>
@@ -97,6 +105,23 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     ({ taskGroups }) =>
       taskGroups.some(({ volumes }) => Object.values(volumes).some((each) => each.mountOptions?.mountFlags.length)),
     "A job can only add restrictions, such as ro or noatime, to the mount flags of a CSI volume. Its next mount fails for any other flag, unless mount_options of the volume's file has it too.",
+  ),
+  note(
+    ({ taskGroups }) =>
+      taskGroups.some(
+        ({ volumes, disconnect }) =>
+          !disconnect?.stopOnClientAfterMs &&
+          Object.values(volumes).some(
+            ({ type, readOnly, accessMode }) => type === 'csi' && !readOnly && !SHARED.test(accessMode),
+          ),
+      ),
+    'If the plugin of its CSI volume has no attach step, a replacement now waits until the lost node returns, or until `steppe volume detach -force`. For automatic failover, add disconnect { stop_on_client_after = "1m" }.',
+  ),
+  note(
+    ({ namespace, id }, { policies, jobs }) =>
+      policies.includes(policyName({ namespace, app: id })) &&
+      (namespace === 'default' || jobs.some((other) => other.Namespace === namespace && other.ID.split('/')[0] !== id)),
+    'The CI token of this app reaches the other jobs of its namespace, and `steppe connection export -app` now refuses that without -shared-namespace. Move the app to a namespace of its own, and delete the policy of that token.',
   ),
   note(
     ofTasks(({ templates }) => templates.some(({ env, data }) => env && /=[^\s"'#]*#/.test(data))),

@@ -1,5 +1,6 @@
-import type { ApiClient, Node, RequestOptions } from '@steppe/api';
+import type { ApiClient, JobListStub, Node, RequestOptions } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
+import { unlessWithoutAcl } from '@steppe/apps/internal';
 import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { privatePortsProblem } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
@@ -8,6 +9,9 @@ import { mapLimit } from '@steppe/runtime/internal';
 export interface RegionFacts {
   /** The attributes of the nodes that are not down; `undefined` if the token may not read them. */
   readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
+  readonly jobs: readonly Pick<JobListStub, 'ID' | 'Namespace'>[];
+  /** The names of the ACL policies. */
+  readonly policies: readonly string[];
   readonly namespaces: readonly Namespace[];
   /** The namespaces that the ingress serves. */
   readonly served: readonly string[];
@@ -21,7 +25,11 @@ const LASTING = /does not run|is not installed|lacks the fingerprinter/;
 
 const ifReadable = <T>(reply: Promise<T>): Promise<T | undefined> => unlessDenied(unlessMissing(reply));
 
-export async function readRegionFacts(client: ApiClient, options: RequestOptions | undefined): Promise<RegionFacts> {
+export async function readRegionFacts(
+  client: ApiClient,
+  jobs: RegionFacts['jobs'],
+  options: RequestOptions | undefined,
+): Promise<RegionFacts> {
   const stubs = await ifReadable(client.get('/v1/nodes', {}, options));
   const ids = (stubs ?? []).flatMap(({ ID, Status }) => (Status === 'down' ? [] : ID));
   const read = await mapLimit(ids, PARALLEL_REQUESTS, (id) => ifReadable(client.get('/v1/node/{id}', { id }, options)));
@@ -36,7 +44,10 @@ export async function readRegionFacts(client: ApiClient, options: RequestOptions
     .filter((each) => each.AllocatedResources?.Shared?.Ports?.some(({ HostIP = '' }) => !/^127\.|^::1$/.test(HostIP)));
   const namespaces = (await ifReadable(client.get('/v1/namespaces', {}, options))) ?? [];
   const ingress = await ifReadable(client.get('/v1/steppe/ingress', { namespace: '*', stale: true }, options));
+  const policies = await ifReadable(unlessWithoutAcl(client.get('/v1/acl/policies', {}, options)));
   return {
+    jobs,
+    policies: policies?.map(({ Name }) => Name) ?? [],
     nodes: stubs && nodes.map(({ Attributes }) => Attributes ?? {}),
     namespaces: namespaces.map((each) => NAMESPACE_WIRE.decode(each, 'Namespace')),
     served: ingress?.Namespaces ?? [],
