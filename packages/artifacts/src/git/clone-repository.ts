@@ -27,9 +27,9 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
   const isShallow = Number(depth) > 0;
   mkdirSync(clone.privateDirectory, { mode: 0o700 });
   const ssh = await createSshVariables(sshkey, clone);
-  const inherited = clone.hosts.isRestricted
+  const inherited: NodeJS.ProcessEnv = clone.hosts.isRestricted
     ? await createRestrictedEnvironment(url, clone.hosts, clone.privateDirectory)
-    : process.env;
+    : { ...process.env, GIT_ALLOW_PROTOCOL: undefined };
   const env = {
     ...inherited,
     ...(clone.insecure ? { GIT_SSL_NO_VERIFY: '1' } : {}),
@@ -37,7 +37,7 @@ export async function cloneRepository({ url, options }: ArtifactSource, clone: C
     ...ssh,
     GIT_TERMINAL_PROMPT: '0',
     // Neither the repository nor its submodules may come from the node itself.
-    GIT_ALLOW_PROTOCOL: 'http:https:ssh:git',
+    GIT_ALLOW_PROTOCOL: inherited['GIT_ALLOW_PROTOCOL'] ?? 'http:https:ssh:git',
   };
   const reason = (): Error => new Error('the download took longer than git_timeout');
   const deadline = new AbortScope({ clock: new SystemClock(), timeoutMs: clone.timeoutMs, reason });

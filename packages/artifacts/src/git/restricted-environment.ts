@@ -9,7 +9,7 @@ import { readGitConfig } from './run-git.js';
 type Setting = readonly [key: string, value: string];
 
 /** Variables that would bring back the agent's configuration, or offer credentials to every host. */
-const DROPPED = /^(?:GIT_CONFIG.*|(?:GIT|SSH)_ASKPASS|GIT_SSL_(?:CERT|KEY)|NETRC)$/;
+const DROPPED = /^(?:GIT_CONFIG.*|GIT_ALLOW_PROTOCOL|(?:GIT|SSH)_ASKPASS|GIT_SSL_(?:CERT|KEY)|NETRC)$/;
 const CERTIFICATE_VARIABLES = { GIT_SSL_CERT: 'http.sslcert', GIT_SSL_KEY: 'http.sslkey' };
 const FOR_EVERY_HOST =
   /^(?:credential\.(?:helper|username)|http\.(?:extraheader|sslcert|sslkey|cookiefile|emptyauth|delegation))$/;
@@ -27,9 +27,11 @@ export async function createRestrictedEnvironment(
   const origins = hosts.origins.filter((origin) => origin.startsWith('http'));
   const settings = (await readSettings(directory)).flatMap((setting) => bindToHosts(setting, origins));
   const { HOME: ownHome = homedir() } = process.env;
+  const logins = hosts.mayLogIn(url) ? readNetrc(join(ownHome, '.netrc')) : '';
+  const netrc = withDefaultFor(logins, hosts.has(url) ? url.hostname : undefined);
   const files = {
     '.gitconfig': [...settings, ...settings.flatMap(redirectGuards)].map(formatSetting).join(''),
-    '.netrc': withDefaultFor(readNetrc(join(ownHome, '.netrc')), hosts.has(url) ? url.hostname : undefined),
+    '.netrc': netrc,
   };
   // Only another home keeps curl from reading `.netrc`. Credential helpers still need the rest of it.
   const home = join(directory, 'home');
@@ -43,6 +45,9 @@ export async function createRestrictedEnvironment(
     HOME: home,
     GIT_CONFIG_GLOBAL: join(home, '.gitconfig'),
     GIT_CONFIG_NOSYSTEM: '1',
+    // A submodule or a redirect could lead a login to plain HTTP.
+    ...(netrc !== '' &&
+      !origins.some((origin) => origin.startsWith('http:')) && { GIT_ALLOW_PROTOCOL: 'https:ssh:git' }),
   };
 }
 

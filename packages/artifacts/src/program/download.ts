@@ -35,6 +35,10 @@ export async function download(request: DownloadRequest): Promise<readonly strin
 /** Names the setting if the server wants credentials, and the node's were not allowed. */
 function explainRefusal(error: unknown, { url }: ArtifactSource, request: DownloadRequest): unknown {
   const message = errorMessage(error);
+  if (message.includes("transport 'http' not allowed"))
+    return new Error(`${message} (${CREDENTIALS_HINT} its http:// origin, because the node has a .netrc)`, {
+      cause: error,
+    });
   const isRefusal = url.protocol.startsWith('http') && /(?:code|error): 40[13]|terminal prompts disabled/.test(message);
   if (!isRefusal || new CredentialHosts(request).has(url)) return error;
   return new Error(`${message} (${CREDENTIALS_HINT} ${url.origin}, and are not sent with insecure or a Host header)`, {

@@ -83,7 +83,8 @@ async function createHttpRequest(url: URL, source: ArtifactSource, request: Down
   const common = {
     url,
     insecure,
-    credentials: (target: URL) => (isS3 ? undefined : findCredentials(readNetrc(), target.hostname, hosts.has(target))),
+    credentials: (target: URL) =>
+      isS3 || !hosts.mayLogIn(target) ? undefined : findCredentials(readNetrc(), target.hostname, hosts.has(target)),
   };
   if (url.host !== source.url.host) return { ...common, headers: {} };
   return { ...common, headers: isS3 ? await signRequest({ ...source, url }, hosts, headers) : headers };

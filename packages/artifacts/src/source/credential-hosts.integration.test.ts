@@ -1,4 +1,5 @@
 import { afterEach, beforeEach, describe, expect, jest, test } from '@jest/globals';
+import { artifactSettings } from '@steppe/config';
 import { createTempDirectory } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -62,6 +63,7 @@ describe.each([
   ['AWS keys for a listing', 's3', 'b/key/', '.aws/credentials', AWS],
   ['the default of .netrc', 'http', 'file', '.netrc', NETRC],
   ['the default of .netrc in git', 'git', 'r', '.netrc', NETRC],
+  ['a machine of .netrc, over plain HTTP', 'http', 'file', '.netrc', NETRC.replace('default', 'machine 127.0.0.1')],
   ['a header of git', 'git', 'r', '.gitconfig', HEADER],
   [
     'a credential helper',
@@ -98,11 +100,22 @@ test('the host of a submodule must be listed itself', async () => {
   expect(await sendsCredentials(`git::${detour}/.git`, [target.url])).toBe(true);
 });
 
+test('git sends a machine of .netrc over plain HTTP only to a listed origin', async () => {
+  writeFileSync(join(home, '.netrc'), NETRC.replace('default', 'machine 127.0.0.1'));
+  expect(await sendsCredentials(`git::${target.url}/r`, [target.url])).toBe(true);
+  expect(await sendsCredentials(`git::${target.url}/r`, [])).toBe(false);
+});
+
+test('by default, no host is listed, and a machine of .netrc needs HTTPS', () => {
+  const hosts = new CredentialHosts(exampleRequest(home, { source: target.url }));
+  const [secure, plain] = [new URL('https://a.test'), new URL('http://a.test')];
+  expect([hosts.has(secure), hosts.mayLogIn(secure), hosts.mayLogIn(plain)]).toEqual([false, true, false]);
+  expect(artifactSettings({}).credentialHosts).toEqual([]);
+});
+
 const rewrite = (url: string): string => `[url "${url.replace('//', '//a:of-node@')}"]\ninsteadOf = ${url}`;
 
 test.each([
-  ['http', '.netrc', 'machine 127.0.0.1 login a password of-node', true],
-  ['git', '.netrc', 'machine 127.0.0.1 login a password of-node', true],
   ['git', '.gitconfig', HEADER.replace('http', `http "${target.url}"`), true],
   ['git', '.gitconfig', rewrite(target.url), true],
   ['git', '.gitconfig', rewrite(target.url.slice(0, -1)), false],

@@ -7,6 +7,7 @@ export class CredentialHosts {
   readonly origins: readonly string[];
   /** Matches the origins, both in JavaScript and in `grep -E`. */
   readonly pattern: string;
+  readonly #isDiverted: boolean;
 
   constructor({
     credentialHosts = [],
@@ -15,14 +16,21 @@ export class CredentialHosts {
   }: Pick<DownloadRequest, 'credentialHosts' | 'insecure' | 'headers'>) {
     this.isRestricted = !credentialHosts.includes('*');
     // With these, a request for a listed host can arrive at another one.
-    const isDiverted = insecure || Object.keys(headers).some((name) => /^(?:x-forwarded-)?host$/i.test(name));
-    this.origins = credentialHosts.flatMap(originsOf).filter((origin) => !isDiverted || origin.startsWith('ssh:'));
+    this.#isDiverted = insecure || Object.keys(headers).some((name) => /^(?:x-forwarded-)?host$/i.test(name));
+    this.origins = credentialHosts
+      .flatMap(originsOf)
+      .filter((origin) => !this.#isDiverted || origin.startsWith('ssh:'));
     this.pattern = `^(${this.origins.join('|').replace(/[.[]/g, '\\$&').replaceAll('*', '[a-z0-9_-]+')})$`;
   }
 
   /** @param url - with the scheme `http` or `https` */
   has({ origin }: URL): boolean {
     return !this.isRestricted || new RegExp(this.pattern).test(origin);
+  }
+
+  /** Whether `.netrc` applies. Its entries name no scheme and no port, so a job could have them sent in plain text. */
+  mayLogIn(url: URL): boolean {
+    return this.has(url) || (url.protocol !== 'http:' && !this.#isDiverted);
   }
 }
 

@@ -1,7 +1,6 @@
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { DeniedUsers } from './denied-users.js';
 import { TASK_EVENTS } from '../task-events.js';
-import { isMissing } from '../volumes/directory-watch.js';
 import { taskMounts, volumeProblem } from '../volumes/volume-mounts.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AttachedHook, AllocHookContext } from './allocation-hook.js';
@@ -11,6 +10,8 @@ export interface ValidationHookDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Users that tasks must not run as; default: none. */
   readonly deniedUsers?: DeniedUsers;
+  /** Whether the directory or the disk of a host volume is missing; default: never. */
+  readonly lacksVolume?: (path: string) => Promise<boolean | undefined>;
 }
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
@@ -27,8 +28,11 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
       if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
       // The node may not have noticed it yet, and a container engine can create what is missing.
       for (const { source } of taskMounts(input)) {
-        if (await isMissing(source))
-          throw hookFailure(TASK_EVENTS.hookFailed('volumes', `the directory ${source} is missing`), 'stop');
+        if (await deps.lacksVolume?.(source))
+          throw hookFailure(
+            TASK_EVENTS.hookFailed('volumes', `the directory ${source} is missing, or its disk is not mounted`),
+            'stop',
+          );
       }
     },
   }),

@@ -58,7 +58,10 @@ export class LocalNode {
     const fingerprinters = collectByKey('Fingerprinter', deps.fingerprinters, ({ name }) => name);
     const { fingerprintTimeoutMs: timeoutMs = DEFAULT_FINGERPRINT_TIMEOUT_MS, node } = options;
     this.metadata = new DynamicMetadata({ configured: node.meta, file: deps.storage.statePath('metadata.json') }, deps);
-    this.hostVolumes = new OfferedVolumes(node.hostVolumes ?? {}, deps);
+    this.hostVolumes = new OfferedVolumes(node.hostVolumes ?? {}, {
+      ...deps,
+      file: deps.storage.statePath('mount-points.json'),
+    });
     const file = deps.storage.statePath('fingerprints.json');
     this.#fingerprints = new FingerprintWatch(
       this.#lists.select([...fingerprinters.values()]),

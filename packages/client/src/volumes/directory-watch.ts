@@ -1,12 +1,18 @@
 import type { HostVolume } from '@steppe/domain';
+import { tryDecodeValue } from '@steppe/domain/decoding/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import { Duty, requireMounts } from '@steppe/runtime/internal';
-import { stat } from 'node:fs/promises';
+import { Duty, replaceFileSync, requireMounts } from '@steppe/runtime/internal';
+import { errorMessage } from '@steppe/values';
+import { readdir, stat } from 'node:fs/promises';
+import * as v from 'valibot';
 import { hasCode } from '../alloc-fs/directory.js';
+import { readRecordFile } from '../host/record-file.js';
 
 export interface DirectoryWatchDeps {
   /** The volumes to watch, by name. */
   readonly volumes: () => Readonly<Record<string, HostVolume>>;
+  /** Records which volumes are mount points. Default: that is kept in memory. */
+  readonly file?: string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -28,6 +34,7 @@ export async function isMissing(path: string): Promise<boolean | undefined> {
 export class DirectoryWatch {
   readonly #deps: DirectoryWatchDeps;
   #missingPaths: ReadonlySet<string> = new Set();
+  #mountPoints: Promise<Set<string>> | undefined;
 
   constructor(deps: DirectoryWatchDeps) {
     this.#deps = deps;
@@ -40,6 +47,29 @@ export class DirectoryWatch {
     );
   }
 
+  /** Like {@link isMissing}, but also true for the empty mount point of a disk that is no longer mounted. */
+  async lacks(path: string): Promise<boolean | undefined> {
+    const missing = await isMissing(path);
+    if (missing !== false) return missing;
+    const { file, logger, volumes } = this.#deps;
+    const known = await (this.#mountPoints ??= readPaths(file));
+    try {
+      const [own, parent] = await Promise.all([stat(path), stat(`${path}/..`)]);
+      const isMounted = own.dev !== parent.dev;
+      if (isMounted === known.has(path)) return false;
+      if (isMounted) known.add(path);
+      else if ((await readdir(path)).length === 0) return true;
+      else known.delete(path);
+      const current = Object.values(volumes()).flatMap((volume) => (known.has(volume.path) ? volume.path : []));
+      if (file !== undefined) replaceFileSync(file, JSON.stringify(current), { flush: 'directory' });
+    } catch (error) {
+      // A volume may be a file, or a directory that the agent cannot enter.
+      if (!hasCode(error, 'ENOTDIR', 'EACCES'))
+        logger.warn('failed to check the mount of a host volume', { path, error: errorMessage(error) });
+    }
+    return false;
+  }
+
   /** Never rejects. @returns whether a directory has vanished or returned */
   async check(): Promise<boolean> {
     const { logger, volumes } = this.#deps;
@@ -47,7 +77,7 @@ export class DirectoryWatch {
     let hasChanged = false;
     const checkOne = async ([name, { path }]: readonly [string, HostVolume]): Promise<void> => {
       const wasMissing = this.#missingPaths.has(path);
-      const isGone = (await isMissing(path)) ?? wasMissing;
+      const isGone = (await this.lacks(path)) ?? wasMissing;
       if (isGone) missingPaths.add(path);
       if (isGone === wasMissing) return;
       hasChanged = true;
@@ -66,4 +96,10 @@ export class DirectoryWatch {
     };
     return new Duty({ task: 'check host volumes', intervalMs: INTERVAL_MS, round }, this.#deps).runUntil(signal);
   }
+}
+
+async function readPaths(file: string | undefined): Promise<Set<string>> {
+  // Without the record, the node learns its mount points anew.
+  const stored = file && (await readRecordFile(file).catch(() => undefined));
+  return new Set(tryDecodeValue(v.array(v.string()), stored));
 }

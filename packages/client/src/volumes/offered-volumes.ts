@@ -8,6 +8,8 @@ type Volumes = Readonly<Record<string, HostVolume>>;
 
 export interface OfferedVolumesDeps {
   readonly volumes: Pick<HostVolumeManager, 'volumes' | 'missing' | 'restore'> | undefined;
+  /** See {@link DirectoryWatchDeps.file}. */
+  readonly file?: string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -22,10 +24,10 @@ export class OfferedVolumes {
   readonly #watch: DirectoryWatch;
 
   /** @param configured - those of the node's configuration */
-  constructor(configured: Volumes, { volumes, clock, logger }: OfferedVolumesDeps) {
+  constructor(configured: Volumes, { volumes, ...deps }: OfferedVolumesDeps) {
     this.#configured = configured;
     this.#dynamic = volumes;
-    this.#watch = new DirectoryWatch({ volumes: () => this.#all, clock, logger });
+    this.#watch = new DirectoryWatch({ ...deps, volumes: () => this.#all });
   }
 
   /** By name. */
@@ -42,6 +44,11 @@ export class OfferedVolumes {
     const shown =
       list.length <= MAX_NAMES_LENGTH ? list : `${list.slice(0, MAX_NAMES_LENGTH)}... (${names.length} in all)`;
     return [`${MISSING_VOLUMES_NOTICE}: ${shown}`];
+  }
+
+  /** See {@link DirectoryWatch.lacks}. */
+  lacks(path: string): Promise<boolean | undefined> {
+    return this.#watch.lacks(path);
   }
 
   /** Call it before the first registration. */

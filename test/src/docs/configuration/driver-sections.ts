@@ -13,12 +13,9 @@ const OF_CONTAINERS: Section['keys'] = {
   allow_unconfined: 'Lets tasks disable or replace the seccomp, AppArmor and SELinux confinement of their containers.',
   shared_images: [
     'Images of the node that any job may use [without a pull](../jobs/containers.md#images); `*` is a wildcard.',
-    '`["*"]`',
+    'none; with `-dev`, all',
   ],
-  pids_limit: [
-    'Default and maximum number of processes and threads in a container; `-1` or `0` for no limit.',
-    '4,096, unless the task names another number',
-  ],
+  pids_limit: 'Default and maximum number of processes and threads in a container; `-1` or `0` for no limit.',
   'volumes.enabled': 'Lets tasks mount paths outside their allocation, and volumes of the engine.',
   'volumes.selinuxlabel': "SELinux label, such as `z`, for a task's bind mounts.",
   'auth.config': "File with registry credentials, in the format of Docker's `config.json`.",
@@ -63,7 +60,10 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     default_ipc_mode: ['IPC namespace of a task without `ipc_mode`: `private` or `host`.', 'that of `exec`'],
   }),
   driver('node', 'See [Sandboxed Node.js tasks](../jobs/node-sandbox.md).', {
-    allowed_isolation: 'Values of `isolation` that tasks may use. Only `sandbox` confines them.',
+    allowed_isolation: [
+      'Values of `isolation` that tasks may use. Only `sandbox` confines them.',
+      '`["sandbox"]`; with `raw_exec` or `-dev`, all',
+    ],
   }),
   driver('docker', 'See [Containers](../jobs/containers.md).', {
     endpoint: ['URL of the container engine.', '`DOCKER_HOST`, `"unix:///var/run/docker.sock"`, or a rootless socket'],

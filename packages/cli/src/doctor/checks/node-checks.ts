@@ -33,7 +33,7 @@ const DISKS = {
   copied: 'Turn the copy off, or run `steppe-worker join -new-machine ADDRESS TOKEN` on it.',
   kept: "The log of its agent names the directories. Copy what you need, and remove them with `steppe operator api -X PUT '/v1/client/gc?node_id='NODE_ID`.",
   'missing-volume':
-    'The log of its agent names the paths. Mount their disk or restore them from a backup, or create empty directories to continue without the data. The node notices that by itself.',
+    'The log of its agent names the paths. Mount their disk or restore them from a backup, or, to continue without the data, create empty directories, or any file in a mount point. The node notices that by itself.',
 };
 const DRIVERS = {
   unhealthy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',

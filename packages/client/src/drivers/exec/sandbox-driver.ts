@@ -2,6 +2,7 @@ import { isIngress, MAX_TASK_MOUNTS, sandboxMountProblem } from '@steppe/domain/
 import type { Clock } from '@steppe/runtime';
 import { captureProgram, requireMounts, taskProcessTitle } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { constants } from 'node:os';
 import { dirname, isAbsolute, join } from 'node:path';
 import { openBelow } from '../../alloc-fs/directory.js';
 import { recordsDirectory } from '../../alloc-fs/records.js';
@@ -18,7 +19,7 @@ import type { TaskCommand as MainCommand } from '../supervisor/supervised-task.j
 import { SYSTEM_PATH, TOOL_PATH } from '../../host/system-tools.js';
 import { readText } from '../../host/text-reader.js';
 import { enterSingleRoot } from '../../migrations/single-root.js';
-import type { RunningTask, TaskCommand, TaskStart } from '../task-driver.js';
+import type { RunningTask, TaskCommand, TaskExit, TaskStart } from '../task-driver.js';
 import type { AllocContext } from '../alloc-context.js';
 import { capabilitiesOf, DEFAULT_CAPABILITIES, hasCapability, UNPRIVILEGED_CAPABILITIES } from './capabilities.js';
 import { taskNamespaceMode, type ExecOptions } from './exec-options.js';
@@ -29,6 +30,7 @@ import { SeccompLoader } from './seccomp-loader.js';
 import { SystemView } from './system-view.js';
 import { findMainProcess, waitForIsolatedShell } from './waiting-shell.js';
 
+const KILLED_BY_FILTER = 'A 32-bit program needs plugin "exec" { config { seccomp = "default" } } on the node';
 export interface ExecDriverDeps {
   readonly clock: Clock;
   /** Path of the supervisor program; default: the installed one. */
@@ -141,6 +143,11 @@ export abstract class SandboxDriver extends ProcessDriver {
       heartbeatMs: main.heartbeatMs,
       notes: keepsChroot ? ['Started with the capability sys_chroot: dropping it needs setpriv in chroot_env'] : [],
     });
+    const explain = ({ exitCode, signal }: TaskExit): void => {
+      const isFiltered = signal === constants.signals.SIGSYS || exitCode === 128 + constants.signals.SIGSYS;
+      if (isFiltered && filter.length > 0 && this.#options.seccomp !== 'default') task.report?.(KILLED_BY_FILTER);
+    };
+    running.exit.then(explain, () => undefined);
     return this.withCommands(running, task);
   }
 

@@ -121,6 +121,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
         users: denylist('user', lists),
         drivers: listOption(lists, 'user.checked_drivers'),
       }),
+      lacksVolume: (path) => localNode.hostVolumes.lacks(path),
       parentCgroup: parentCgroup(options.cgroupParent),
       read: readText,
       boot: currentBoot(clock),
