@@ -113,7 +113,9 @@ async function measure([a, b]: readonly [Instance, Instance], mode: Mode, connec
 export async function run(): Promise<string> {
   if (process.platform !== 'linux') return 'Not measured: this benchmark needs Linux.';
   const cluster = new Cluster();
-  const agent = cluster.addServer({ config: 'client { enabled = true }' });
+  const agent = cluster.addServer({
+    config: 'client { enabled = true } plugin "node" { config { allowed_isolation = ["process"] } }',
+  });
   try {
     await cluster.start();
     const pair = [await startInstance(agent, 'a'), await startInstance(agent, 'b')] as const;

@@ -63,7 +63,8 @@ async function measure({ driver, tasks, rounds, files }: Case, builds: readonly 
   try {
     for (const main of builds) {
       const options = { directory: createTempDirectory(root), driver, main };
-      const driverConfig = driver === 'raw_exec' ? 'enabled = true' : '';
+      const driverConfig =
+        driver === 'raw_exec' ? 'enabled = true' : driver === 'node' ? 'allowed_isolation = ["process"]' : '';
       const agent = await startComparedAgent('Steppe', { ...options, driverConfig });
       runs.push({ agent, seconds: [] });
       await runBatch(agent, 'warm-up', 1, Math.min(tasks, WARM_UP_TASKS), more);

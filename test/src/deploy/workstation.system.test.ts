@@ -94,7 +94,8 @@ skipUnless(
     await agent.start({
       config: `acl { enabled = true }
         server { enabled = true bootstrap_expect = 1 scheduler_threads = false }
-        client { enabled = true network_interface = "lo" cpu_total_compute = 4000 gc_interval = "1h" }`,
+        client { enabled = true network_interface = "lo" cpu_total_compute = 4000 gc_interval = "1h" }
+        plugin "node" { config { allowed_isolation = ["process", "sandbox"] } }`,
     });
     await agent.bootstrapAcl();
     await agent.waitForNodes(1);

@@ -140,14 +140,13 @@ function containers(engine: ContainerEngine): void {
     await running.stop({ signal: '', timeoutMs: 0 });
   });
 
-  test('join only networks of their own allocation on a strict node', async () => {
-    const strict = { allow_foreign_namespaces: false };
+  test('join only networks of their own allocation', async () => {
     const owner = new ScriptTask(engine, 'await go');
-    const running = await owner.start(strict);
+    const running = await owner.start();
     const other = new ScriptTask(engine, 'true', { network_mode: `container:main-${owner.task.allocId}` });
-    await expect(other.start(strict)).rejects.toThrow('needs allow_foreign_namespaces');
+    await expect(other.start()).rejects.toThrow('needs allow_foreign_namespaces');
     const sidecar = { ...other.task, allocId: owner.task.allocId, taskName: 'sidecar' };
-    expect(await (await (await other.driver(strict)).start(sidecar)).exit).toMatchObject({ exitCode: 0 });
+    expect(await (await (await other.driver()).start(sidecar)).exit).toMatchObject({ exitCode: 0 });
     owner.allow('go');
     await running.exit;
   });

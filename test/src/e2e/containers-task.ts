@@ -73,7 +73,10 @@ export class ScriptTask {
 
   /** A driver as a newly started agent has it. */
   newDriver(config: object = {}, environment: Readonly<Record<string, string>> = {}): ContainerDriver {
-    const settings = { config: { endpoint: this.#endpoint, gc: { image: false }, ...config }, environment };
+    const settings = {
+      config: { endpoint: this.#endpoint, shared_images: ['*'], gc: { image: false }, ...config },
+      environment,
+    };
     return dockerDriver(settings, { clock: new SystemClock(), logger: this.logger });
   }
 

@@ -319,7 +319,7 @@ function suite(engine: ContainerEngine, cluster: Cluster): void {
 
 /** Runs the conformance suite of drivers with a real engine. */
 function conformance({ endpoint, directory, image }: ContainerEngine): void {
-  const settings = { config: { endpoint, gc: { image: false } }, environment: {} };
+  const settings = { config: { endpoint, gc: { image: false }, shared_images: ['*'] }, environment: {} };
   const shell = (script: string) => ({ image, command: 'sh', args: ['-c', script] });
   test.each(DRIVER_CONFORMANCE)('$title', ({ run }) =>
     run({

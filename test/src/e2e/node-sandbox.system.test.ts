@@ -16,7 +16,7 @@ interface Alloc {
   readonly TaskStates: Readonly<Record<string, { readonly Events: readonly { readonly DisplayMessage: string }[] }>>;
 }
 
-const ONLY_SANDBOX = 'plugin "node" { config { allowed_isolation = ["sandbox"] } }';
+const ALL_MODES = 'plugin "node" { config { allowed_isolation = ["process", "thread", "sandbox"] } }';
 const ONE_PORT = { Networks: [{ DynamicPorts: [{ Label: 'http' }] }] };
 const PRINT_PORT = 'console.log(process.env.PORT)';
 const SERVER = `
@@ -44,7 +44,7 @@ describeWithNamespaces('the sandbox of the node driver', () => {
     writeFileSync(join(home, 'bin/private.cjs'), 'console.log("private")');
     mkdirSync(volume);
     writeFileSync(join(volume, 'file'), 'of the volume');
-    await agent.start({ config: ONLY_SANDBOX });
+    await agent.start();
   });
   afterAll(async () => {
     for (const { ID } of await agent.json<{ ID: string }[]>('/v1/jobs')) await stop(ID);
@@ -160,7 +160,7 @@ describeWithNamespaces('the sandbox of the node driver', () => {
   test('a server stays in its sandbox when the agent restarts with another default', async () => {
     const { id, log } = await run('server', SERVER, { status: 'running', group: ONE_PORT });
     await agent.stop('SIGKILL');
-    await agent.start();
+    await agent.start({ config: ALL_MODES });
     await eventually(async () => expect((await request(`http://${agent.host}:${await log()}`)).text).toBe('served'));
     await eventually(async () => expect((await execIn(id, 'os.userInfo().username')).text).toBe('nobody\n'));
     await request(`${url}/v1/client/allocation/${id}/signal`, { method: 'PUT', body: { Signal: 'SIGHUP' } });
@@ -175,10 +175,12 @@ describeWithNamespaces('the sandbox of the node driver', () => {
     expect((await run('variable', PRINT_PORT, changes)).events).toContain('without variables');
   });
 
-  test('a task from before the sandbox became the default keeps running, and takes no commands', async () => {
+  test('a task from before the sandbox became the default keeps running outside of it, with its commands', async () => {
     const { id } = await run('earlier', 'setInterval(() => {}, 1000)', { status: 'running' });
     await agent.stop('SIGKILL');
-    await agent.start({ config: ONLY_SANDBOX });
-    await eventually(async () => expect((await execIn(id, '1')).text).toContain('restart the task'));
+    await agent.start();
+    await eventually(async () =>
+      expect((await execIn(id, 'console.log(process.env.NOMAD_TASK_DIR)')).text).toContain(id),
+    );
   });
 });

@@ -19,7 +19,7 @@ test('programs in common_plugin_dir provide secrets, and a reload finds changes'
   const { json, ask } = await embedSingleNode(
     cluster,
     `plugin "raw_exec" { config { enabled = true } }
-    client { common_plugin_dir = "${join(directory, '..')}" }`,
+    client { common_plugin_dir = "${join(directory, '..')}" options { "secret_programs.env.allowlist" = "REGION" } }`,
   );
   const offers = (...names: readonly string[]): Promise<void> =>
     eventually(async () => {

@@ -82,7 +82,7 @@ test.each([
   [{ aws_profile: 'no such' }, 'has no keys for aws_profile "no such"'],
   [{ ...options, aws_profile: 'other' }, 'aws_profile cannot be combined with keys'],
 ])('the credentials %j are refused', async (given, problem) => {
-  await expect(get('apple', { options: given })).rejects.toThrow(problem);
+  await expect(get('apple', { options: given, credentialHosts: [server.url] })).rejects.toThrow(problem);
 });
 
 test.each([

@@ -37,6 +37,8 @@ export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Readonly<Record<string, string>>;
+  /** The same for a run of an earlier release; default: `host`. */
+  readonly formerHost?: Readonly<Record<string, string>>;
   /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
   readonly signIdentities: SignIdentities;
@@ -96,6 +98,7 @@ export class AllocParts {
     this.starts = new TaskStarts({
       ...deps,
       network: this.network,
+      recordOf: (task) => this.tasks.get(task)?.machine.record,
       tokens: (task) => this.identity.variables(task),
       mounts: (task) => this.hooks.forTask(task).mounts(),
     });

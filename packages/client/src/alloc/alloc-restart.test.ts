@@ -1,4 +1,4 @@
-import { describe, expect, test } from '@jest/globals';
+import { describe, expect, jest, test } from '@jest/globals';
 import { exampleTask, type ExampleOptions } from '../testing/example-alloc.js';
 import { createRunner, hook } from '../testing/example-runner.js';
 import { BAD_END, GOOD_END } from '../testing/fake-task-driver.js';
@@ -268,6 +268,23 @@ describe('the next agent', () => {
     await clock.advance(60_000);
     return { ...next, calls: driver.history.filter((what) => !what.startsWith('recover')) };
   }
+
+  test('gives a run of an earlier release the variables that it has inherited, and no later run', async () => {
+    const first = createRunner({});
+    await first.start();
+    await first.runner.detach();
+    const stored = JSON.stringify({ ...first.runner.record, format: FORMAT, acknowledged: '' });
+    const siteAfter = async (text: string): Promise<string | undefined> => {
+      const record = decodeAllocRecord(JSON.parse(text));
+      const recover = jest.spyOn(first.driver, 'recover');
+      const next = createRunner({}, { clock: first.clock, driver: first.driver, record });
+      await next.start();
+      await next.runner.detach();
+      return recover.mock.lastCall?.[1].env['SITE'];
+    };
+    expect(await siteAfter(stored)).toBeUndefined();
+    expect(await siteAfter(stored.replaceAll('"hasAllowlist":true', '"hasAllowlist":false'))).toBe('a');
+  });
 
   test('completes the restart of a task, without announcing the old run again', async () => {
     const tasks = [exampleTask('main', { shutdownDelayMs: 2_000 })];

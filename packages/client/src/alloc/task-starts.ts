@@ -18,6 +18,7 @@ import { taskEnvironment, type TaskEnvironment } from '../interpolation/task-env
 import type { AllocDirs, TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { AllocNetwork } from './alloc-network.js';
 import { turnForEnvironment } from '../task/environment-turns.js';
+import type { TaskRecord } from '../task/task-record.js';
 import { reservedCores, withCores } from './reserved-cores.js';
 import { taskMounts } from '../volumes/volume-mounts.js';
 
@@ -29,6 +30,9 @@ export interface TaskStartsDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Variables;
+  /** The same for a run of an earlier release; default: `host`. */
+  readonly formerHost?: Variables;
+  readonly recordOf: (task: string) => TaskRecord | undefined;
   /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;
   /** Writes the files of a task's tokens. @returns those for its environment, by variable name */
@@ -88,7 +92,7 @@ export class TaskStarts {
   }
 
   abilities(task: Task): DriverAbilities {
-    return taskAbilities(this.#deps.drivers.get(task.driver), task);
+    return taskAbilities(this.#deps.drivers.get(task.driver), task, this.#deps.recordOf(task.name)?.handle);
   }
 
   /** @param added - variables that replace those of the job @param isFinal - whether the task will start with the result */
@@ -165,7 +169,9 @@ export class TaskStarts {
     fromHooks: HookVariables,
     tokens = this.#deps.tokens,
   ): Promise<TaskEnvironment> {
-    const { assigned, host, network, node, parentCgroup } = this.#deps;
+    const { assigned, formerHost, network, node, parentCgroup, recordOf } = this.#deps;
+    const { handle, hasAllowlist = false } = recordOf(name) ?? {};
+    const host = (handle === undefined || hasAllowlist ? undefined : formerHost) ?? this.#deps.host;
     const { allocation, job } = assigned();
     const { group, task } = taskOf(assigned(), name);
     await turnForEnvironment({ job, group, task });

@@ -83,8 +83,9 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
       cgroups && new NodeSandbox(sandbox, { cgroups, clock, ...(programs && { program: programs.supervisor }) });
   }
 
-  abilitiesFor(config: TaskStart['config']): DriverAbilities | undefined {
-    const sandbox = this.#sandboxFor(config);
+  abilitiesFor(config: TaskStart['config'], handle?: RunningTask['handle']): DriverAbilities | undefined {
+    const ofRun = handle && { isolation: isSandboxHandle(handle) ? 'sandbox' : 'process' };
+    const sandbox = this.#sandboxFor({ ...ofRun, ...config });
     return sandbox && { ...sandbox.abilities, portVariable: 'PORT' };
   }
 

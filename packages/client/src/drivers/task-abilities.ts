@@ -1,7 +1,10 @@
 import type { Task } from '@steppe/domain';
 import { PLAIN_DRIVER, type DriverAbilities } from './alloc-context.js';
-import type { TaskDriver } from './task-driver.js';
+import type { RunningTask, TaskDriver } from './task-driver.js';
 
-/** Returns a driver's abilities for one of its tasks. */
-export const taskAbilities = (driver: TaskDriver | undefined, { config }: Pick<Task, 'config'>): DriverAbilities =>
-  driver?.abilitiesFor?.(config) ?? driver?.abilities ?? PLAIN_DRIVER;
+/** Returns a driver's abilities for one of its tasks. @param handle - that of its current run */
+export const taskAbilities = (
+  driver: TaskDriver | undefined,
+  { config }: Pick<Task, 'config'>,
+  handle?: RunningTask['handle'],
+): DriverAbilities => driver?.abilitiesFor?.(config, handle) ?? driver?.abilities ?? PLAIN_DRIVER;

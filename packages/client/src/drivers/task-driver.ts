@@ -205,8 +205,9 @@ export interface TaskDriver extends Contribution {
   /**
    * For drivers whose abilities depend on the task; `undefined` stands for `abilities`.
    * @param config - the driver settings as the job has them: neither checked nor interpolated
+   * @param handle - that of the task's current run, which may be older than the node's settings
    */
-  abilitiesFor?(config: Readonly<Record<string, unknown>>): DriverAbilities | undefined;
+  abilitiesFor?(config: Readonly<Record<string, unknown>>, handle?: RunningTask['handle']): DriverAbilities | undefined;
   /**
    * For drivers whose tasks can only join networks that the driver has created itself. The other tasks of the group join
    * these networks too.

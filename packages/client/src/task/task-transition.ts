@@ -147,7 +147,12 @@ function handleWhileStopping(step: Step, input: TaskInput): void {
 function recordRun(step: Step, { handle, notes = [] }: Run): void {
   const { record } = step.machine;
   step.set({
-    record: { ...record, handle, ...(record.restarts && { restarts: { ...record.restarts, delayEndMs: 0 } }) },
+    record: {
+      ...record,
+      handle,
+      hasAllowlist: true,
+      ...(record.restarts && { restarts: { ...record.restarts, delayEndMs: 0 } }),
+    },
   });
   step.change({ state: 'running', startedAtMs: step.context.nowMs });
   for (const text of notes) step.note(TASK_EVENTS.driverNote(text));

@@ -68,6 +68,7 @@ export const createRunner = (
       read: textFiles(files),
       node: () => EXAMPLE_NODE,
       host: { PATH: '/bin' },
+      formerHost: { PATH: '/bin', SITE: 'a' },
       signIdentities: signer.sign,
       onChange: async ({ report }) => {
         if (statuses.at(-1) !== report.clientStatus) statuses.push(report.clientStatus);

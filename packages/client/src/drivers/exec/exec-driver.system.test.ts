@@ -532,7 +532,7 @@ if (detected) {
 
   skipUnless(
     describe,
-    attributes['driver.exec.seccomp'] === 'default',
+    attributes['driver.exec.seccomp'] !== 'unavailable',
     'perl is not installed',
   )('the seccomp filter', () => {
     // The arguments of `add_key` and `io_uring_setup` are invalid, so only the error shows whether they are denied.

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
-import { SystemClock } from '@steppe/runtime';
+import { silentLogger, SystemClock } from '@steppe/runtime';
+import { TaskCgroups } from '../../cgroups/task-cgroups.js';
 import { NodeDriver } from '../node-driver.js';
 import { ISOLATION_MODES, nodeDriverOptions } from './node-options.js';
 
@@ -22,4 +23,10 @@ test('by default, a node that cannot build a sandbox has no driver, and names th
     detected: false,
     healthDescription: expect.stringMatching(/allowed_isolation = \["process", "sandbox"\].*cgroups/),
   });
+});
+
+test('a running task keeps its isolation when the default changes', () => {
+  const cgroups = new TaskCgroups({}, { logger: silentLogger });
+  const driver = new NodeDriver({ clock: new SystemClock(), cgroups });
+  expect([driver.abilitiesFor({})?.fileSystem, driver.abilitiesFor({}, { pid: 7 })]).toEqual(['own', undefined]);
 });

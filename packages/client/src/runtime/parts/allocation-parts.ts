@@ -17,6 +17,7 @@ import type { NodeIdentity } from '../../identity/node-identity.js';
 import { IngressPorts } from '../../ingress/ingress-ports.js';
 import { PORT_RECORD } from '../../ingress/port-record.js';
 import { visibleHostEnvironment } from '../../interpolation/host-environment.js';
+import { formerlyInherited } from '../../migrations/inherited-variables.js';
 import { bridgesOf } from '../../networks/bridge-options.js';
 import { CNI_RECORDS } from '../../networks/cni/cni-port.js';
 import { lazyCniNetworks } from '../../networks/cni/lazy-cni-networks.js';
@@ -89,6 +90,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
   const { options, localNode, storage, region, clock, random, logger } = parts;
   const { maxKillTimeoutMs = DEFAULT_MAX_KILL_TIMEOUT_MS, maxAllocs = DEFAULT_MAX_ALLOCS } = options;
   const { environment = {}, lists = {}, prefetchImages = true } = options;
+  const [denied, allowed] = [denylist('env', lists), listOption(lists, 'env.allowlist')];
   const records = storage.statePath('allocs');
   const ingressPorts = new IngressPorts({
     nodeId: parts.identity.id,
@@ -116,7 +118,8 @@ export function createAllocations(parts: AllocationParts): Allocations {
       networks: nodeNetworks(parts),
       // Allocations are restored and started only after the node has been fingerprinted.
       node: () => localNode.registration as NodeRegistration,
-      host: visibleHostEnvironment(environment, denylist('env', lists), listOption(lists, 'env.allowlist')),
+      host: visibleHostEnvironment(environment, denied, allowed),
+      formerHost: visibleHostEnvironment(environment, denied, allowed ?? formerlyInherited(environment, denied)),
       deniedUsers: new DeniedUsers({
         users: denylist('user', lists),
         drivers: listOption(lists, 'user.checked_drivers'),
