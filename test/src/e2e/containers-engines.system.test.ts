@@ -108,16 +108,22 @@ function containers(engine: ContainerEngine): void {
   });
 
   test('leave their image to the containers of others, even stopped ones, and otherwise remove it', async () => {
-    const images = ['running', 'stopped', 'unused'].map((name) => `local/${name}:1`);
-    for (const image of images)
+    let other = '';
+    for (const name of ['built', 'running', 'stopped', 'unused']) {
+      const image = `local/${name}:1`;
       await engine.run('import', '--change', `ENV NAME=${image}`, join(engine.directory, 'image.tar'), image);
-    const other = await engine.run('run', '--detach', '--network=none', 'local/running:1', 'sleep', '600');
-    await engine.run('create', '--network=none', 'local/stopped:1', 'true');
-    for (const image of images)
-      await (await new ScriptTask(engine, 'true', { image }).start({ gc: { image_delay: '200ms' } })).exit;
+      const subject = new ScriptTask(engine, 'await go', { image, load: 'saved.tar' });
+      await engine.run('save', '--output', join(subject.task.taskFolder, 'local/saved.tar'), image);
+      if (name !== 'built') await engine.run('rmi', image);
+      const running = await subject.start({ gc: { image_delay: '200ms' } });
+      if (name === 'running') other = await engine.run('run', '--detach', '--network=none', image, 'sleep', '600');
+      if (name === 'stopped') await engine.run('create', '--network=none', image, 'true');
+      subject.allow('go');
+      await running.exit;
+    }
     const list = (): Promise<string> => engine.run('images', '--format', '{{.Repository}}');
     await eventually(async () => expect(await list()).not.toContain('local/unused'));
-    expect((await list()).match(/local\/(?:running|stopped)/g)).toHaveLength(2);
+    expect((await list()).match(/local\/(?:built|running|stopped)/g)).toHaveLength(3);
     expect(await engine.run('inspect', '--format', '{{.State.Running}}', other)).toBe('true');
     await engine.run('kill', other);
   });

@@ -95,7 +95,7 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'host_volume.read_only': 'Offers the volume for reading only.',
       host_volumes_dir: ['Directory in which dynamic host volumes are created.', '`host_volumes` in `data_dir`'],
       hold_host_volumes:
-        'Makes a host volume wait for its [missing directory](../jobs/storage.md#a-missing-directory).',
+        'Can only be `true`: a host volume waits for its [missing directory](../jobs/storage.md#a-missing-directory).',
       gc_volumes_on_node_gc: "Makes the servers forget the node's dynamic host volumes when they collect the node.",
     },
   },
@@ -210,28 +210,19 @@ export const CLIENT_SECTIONS: readonly Section[] = [
       'driver.forget_tasks':
         'Drivers whose [unrecovered tasks](../operating/nodes.md#removing-a-driver) count as ended if the node finds no process of them.',
       'env.allowlist': [
-        'The only variables of the agent that tasks inherit, with `*` as a wildcard; see [Security](../concepts/security.md).',
-        'all',
+        'The only variables of the agent that tasks inherit. The wildcard `*` matches neither secrets nor URLs with credentials.',
+        '`"PATH,HOME,LANG,LANGUAGE,LC_*,TZ,JAVA_HOME,*_PROXY,*_proxy,SSL_CERT_*,NODE_EXTRA_CA_CERTS"`',
       ],
-      'env.denylist': [
-        "Exact names of the agent's variables that tasks do not inherit; see [Security](../concepts/security.md).",
-        'names that look like secrets',
-      ],
-      'secret.restart_on_expiry': [
-        '`"true"` restarts a task when the lease of a [`secret` block](../jobs/secrets.md#from-vault) cannot be renewed.',
-        '`"false"`',
-      ],
-      'secret_programs.check_owner': [
-        '`"true"` refuses [secret programs](../extending/secret-programs.md#owners) that another user can replace.',
-        '`"false"`',
-      ],
-      'secret_programs.env.allowlist': [
-        'The [variables](../extending/secret-programs.md#jobs-are-untrusted) that jobs may pass to secret programs, separated by commas.',
-        'all that are not reserved',
-      ],
+      'env.denylist': 'Exact names of variables that tasks do not inherit, although `env.allowlist` has them.',
+      'secret.restart_on_expiry':
+        'Can only be `"true"`: a task restarts when the lease of a [`secret` block](../jobs/secrets.md#from-vault) cannot be renewed.',
+      'secret_programs.check_owner':
+        'Can only be `"true"`: [secret programs](../extending/secret-programs.md#owners) that another user can replace are refused.',
+      'secret_programs.env.allowlist':
+        'The [variables](../extending/secret-programs.md#jobs-are-untrusted) that jobs may pass to every secret program.',
       'network.own_address': [
         '`"true"` gives ports [the address of the agent](../operating/nodes.md#networks-of-a-node), even if its interface has others.',
-        '`"false"`',
+        '`"true"` with a `network_interface`, or with one address as `bind_addr`',
       ],
       'alloc_dir.mounts': ['`"false"` keeps the agent from creating mounts, so `secrets/` is on disk.', '`"true"`'],
       'driver.raw_exec.enable': 'Older form of `enabled` in `plugin "raw_exec"`.',
