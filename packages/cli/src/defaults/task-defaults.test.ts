@@ -21,9 +21,9 @@ test.each<[string, object, string?]>([
   ['exec', download('git@example.com:shop.git', { sshkey: 'own' })],
   ['exec', download('https://example.com/a')],
   ['exec', { Secrets: [{ Name: 'a', Provider: 'pass', Env: { STORE: 'b' } }] }, 'secret_programs'],
-])('a task of %s with %j needs %s', (Driver, fields, setting = undefined) => {
+])('a task of %s with %j needs %s', (Driver, fields, ...settings) => {
   const job = JOB_WIRE.decode({ ID: 'a', TaskGroups: [{ Tasks: [{ Driver, ...fields }] }] }, 'Job');
   expect(TASK_DEFAULTS.filter((each) => concernsJob(each, job)).map((each) => each.setting)).toEqual(
-    setting === undefined ? [] : [expect.stringContaining(setting)],
+    settings.map((setting) => expect.stringContaining(setting ?? '')),
   );
 });

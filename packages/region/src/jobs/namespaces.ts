@@ -1,6 +1,6 @@
 import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, limitsProblem } from '@steppe/domain/internal';
-import { type Indexed, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
+import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { NAMESPACES, uploadKey, UPLOADS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';

@@ -14,7 +14,7 @@ export interface FilteredPorts {
   readonly inner?: readonly Endpoint[];
 }
 
-export interface Endpoint {
+interface Endpoint {
   readonly address: string;
   readonly port: number;
 }
