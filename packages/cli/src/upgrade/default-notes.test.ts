@@ -30,6 +30,7 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
   [task(args('${password}')), {}, ['obstacle: A task does not start']],
   [task({ Env: { WORD: '${secret.db.word}' } }), {}, ['obstacle: A task does not start']],
   [task({ Env: { WORD: '${secret.db.word}' }, Secrets: [{ Name: 'db' }] }), {}, []],
+  [{ Meta: { word: '${secret.db.word}' } }, {}, ['obstacle: A task does not start']],
   [task(args('${DATABASE_URL}')), {}, ['note: The config of a task refers']],
   [task(args('${NOMAD_PORT_http}', '${meta.rack}', '${HOME}', '-c', '${i}')), {}, []],
   [task({ ...args('${password}'), ...template('password=1 # a comment') }), {}, []],

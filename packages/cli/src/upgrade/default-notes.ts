@@ -53,6 +53,11 @@ function hasUnresolved({ config, env, secrets, templates }: Task, inherited: Reg
   return found.some((each) => each !== undefined);
 }
 
+const hasSecretInMeta = (job: Job): boolean =>
+  [job, ...job.taskGroups, ...job.taskGroups.flatMap(({ tasks }) => tasks)]
+    .flatMap(({ meta }) => Object.values(meta))
+    .some((text) => unresolvedInText(text, () => undefined) !== undefined);
+
 const BAN =
   'Its namespace bans the network mode "host", which a group without a network block uses. Add network { mode = "bridge" } and remove network_mode, or lift the ban.';
 const isTemplate = ({ periodic, parameterized }: Job): boolean => (periodic ?? parameterized) !== undefined;
@@ -79,7 +84,7 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     `It has private ports on a node that cannot close them, where it can no longer be placed. Run that agent as root, with nft and ip; or ${OPENING}.`,
   ),
   obstacle(
-    ofTasks((task) => hasUnresolved(task, UPPER_CASE)),
+    (job, region) => hasSecretInMeta(job) || ofTasks((task) => hasUnresolved(task, UPPER_CASE))(job, region),
     'A task does not start while a reference such as ${name} or ${secret.NAME.KEY} has no value. Define it; or, if that text is meant, write $$${name} in config.',
   ),
   note(
