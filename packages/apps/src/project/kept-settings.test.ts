@@ -55,8 +55,8 @@ test.each([
 test.each([
   [{}, 'the tag "theirs", the port 81, the entry point b.js, the value NODE_OPTIONS'],
   [{ settings: { tags: [], entry: '' } }, 'the port 81, the value NODE_OPTIONS'],
-  [{ settings: { port: 0, web: 'a' }, values: new Map() }, 'the tag "theirs"'],
-  [{ settings: { tags: [], port: 0, entry: '' }, values: new Map() }, undefined],
+  [{ settings: { port: 0, web: 'a' }, values: new Map(), replacesValues: true }, 'the tag "theirs"'],
+  [{ settings: { tags: [], port: 0, entry: '' }, values: new Map([['NODE_OPTIONS', '']]) }, undefined],
 ])('a deployment with %j warns that it keeps %s', (request, kept) => {
   expect(keep({}, request).warnings.map((text) => /keeps (.*), which/.exec(text)?.[1])).toEqual(kept ? [kept] : []);
 });

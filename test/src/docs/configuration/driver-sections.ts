@@ -60,10 +60,8 @@ export const DRIVER_SECTIONS: readonly Section[] = [
     default_ipc_mode: ['IPC namespace of a task without `ipc_mode`: `private` or `host`.', 'that of `exec`'],
   }),
   driver('node', 'See [Sandboxed Node.js tasks](../jobs/node-sandbox.md).', {
-    allowed_isolation: [
-      'Values of `isolation` that tasks may use. Only `sandbox` confines them.',
-      '`["sandbox"]`; with `raw_exec` or `-dev`, all',
-    ],
+    allowed_isolation:
+      'Values of `isolation` that tasks may use. Only `sandbox` confines them. With `raw_exec` or `-dev`, the default is all.',
   }),
   driver('docker', 'See [Containers](../jobs/containers.md).', {
     endpoint: ['URL of the container engine.', '`DOCKER_HOST`, `"unix:///var/run/docker.sock"`, or a rootless socket'],
