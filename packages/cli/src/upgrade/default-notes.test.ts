@@ -34,6 +34,7 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
   [task(args('${DATABASE_URL}')), {}, ['note: The config of a task refers']],
   [task(args('${NOMAD_PORT_http}', '${meta.rack}', '${HOME}', '-c', '${i}')), {}, []],
   [task({ ...args('${password}'), ...template('password=1 # a comment') }), {}, []],
+  [task({ Artifacts: [{ GetterSource: 'http://example.com/a' }] }), {}, ['note: A download over']],
   [task(template('A=1#a comment')), {}, ['note: In a template']],
   [
     { Volumes: { a: { Type: 'csi', ReadOnly: true, MountOptions: { MountFlags: ['uid=1'] } } } },

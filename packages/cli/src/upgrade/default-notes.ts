@@ -129,6 +129,10 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     'The CI token of this app reaches the other jobs of its namespace, and `steppe connection export -app` now refuses that without -shared-namespace. Move the app to a namespace of its own, and delete the policy of that token.',
   ),
   note(
+    ofTasks(({ artifacts }) => artifacts.some(({ source }) => /^(?:git::)?http:/.test(source))),
+    'A download over plain HTTP gets no login from the .netrc of its node, unless that has client { artifact { credential_hosts = ["http://HOST"] } }.',
+  ),
+  note(
     ofTasks(({ templates }) => templates.some(({ env, data }) => env && /=[^\s"'#=]*#/.test(data))),
     'In a template with env = true, a # directly after a value is now part of it. Put a space before a comment.',
   ),
