@@ -8,7 +8,7 @@ type Wire = Readonly<Record<string, unknown>>;
 let agent: TestAgent;
 let allocId: string;
 beforeAll(async () => {
-  const hostVolume = [{ name: 'data', settings: { path: '/srv/data', readOnly: true } }];
+  const hostVolume = [{ name: 'data', settings: { path: '/usr', readOnly: true } }];
   agent = await startDevAgent({ settings: { client: { hostVolume } }, modules: [realTasksModule] });
   allocId = (await runJob(agent, 'web', [shellTask('main', 'sleep 1000')])).ID;
 });
@@ -76,7 +76,7 @@ test('an allocation has all fields of resources, task states and task events', a
 
 test('a node shows its volumes, processors and networks, and the address where it can be reached', async () => {
   const { ID, Address, HostVolumes } = await fetchNode();
-  expect(HostVolumes).toEqual({ data: { ID: '', Name: 'data', Path: '/srv/data', ReadOnly: true } });
+  expect(HostVolumes).toEqual({ data: { ID: '', Name: 'data', Path: '/usr', ReadOnly: true } });
   const node = await get<{ readonly HTTPAddr: string } & Wire>(`/v1/node/${ID}`);
   expect(node.HTTPAddr.startsWith(`${Address}:`)).toBe(true);
   expect(node).toMatchObject({

@@ -11,10 +11,11 @@ lock() {
 }
 
 # Apt waits for only one of its locks, and dpkg for none. They are locks of fcntl, which flock cannot test.
+# The kernel can skip a line of its list while other locks change, so the list is read twice.
 is_apt_busy() {
   for file in $APT_LOCKS; do
     inode=$(stat -c %i "$file" 2>/dev/null) || continue
-    ! grep -q "^[0-9]*: [A-Z]* .*:$inode " /proc/locks || return 0
+    ! grep -q "^[0-9]*: [A-Z]* .*:$inode " /proc/locks /proc/locks || return 0
   done
   return 1
 }
