@@ -42,6 +42,7 @@ const sourceProject = {
   transform: { '\\.c?ts$': '<rootDir>/tooling/jest/transformer.mjs' },
   moduleNameMapper: {
     '^fast-check$': '<rootDir>/tooling/jest/seeded-fast-check.mjs',
+    ...(tier === 'integration' && { '/programs/ingress-controller$': '<rootDir>/tooling/jest/empty-program.mjs' }),
     '^(\\.{1,2}/.*)\\.js$': '$1',
     '^(\\.{1,2}/.*)\\.cjs$': ['$1.cts', '$1.cjs'],
   },

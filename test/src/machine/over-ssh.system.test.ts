@@ -82,7 +82,9 @@ skipUnless(
     await reader.on('server', `ls ${VERSIONS} | wc -l`, '2');
     await reader.on('client', `ls ${VERSIONS} | wc -l`, '3');
     expect(await reader.on('client', findTask)).toBe(task);
-    expect(await run(`${NEXT} machine upgrade`)).not.toMatch(/Restarting|Uploading/);
+    expect(await run(`${NEXT} machine upgrade`, "Steppe's own jobs are up to date.")).not.toMatch(
+      /Restarting|Uploading/,
+    );
     expect(await refused(`${THIS} machine upgrade`)).toContain('roll back with -force');
   });
 

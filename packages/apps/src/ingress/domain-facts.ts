@@ -6,12 +6,13 @@ import { mapLimit } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { authorityOf, chooseCertificates, listCertificates, type Validity } from './certificates.js';
-import { CONTROLLER_TASK, PROXY_TASK } from './ingress-job.js';
+import { hazardOf, type IngressHazard } from './ingress-hazard.js';
+import { CONTROLLER_TASK } from './ingress-job.js';
 import { INGRESS, INGRESS_JOB, ingressSettingsOf } from './ingress-settings.js';
 import { readIngress } from './ingress-status.js';
 import { askCertificate, isOrderWaiting } from './presented-certificate.js';
 import { replacementFor, versionIn } from './traefik-release.js';
-import { askRunningTraefik, installAdvice } from './traefik-update.js';
+import { askRunningTraefik, installAdvice, recordedVersion } from './traefik-update.js';
 
 type Fact<T> = { readonly value: T } | { readonly missing: string };
 const valueOf = <T>(fact: Fact<T>): T | undefined => ('value' in fact ? fact.value : undefined);
@@ -41,8 +42,8 @@ interface CertificateFacts {
 export interface DomainFacts extends IngressStatus {
   /** By the domains that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
-  /** Whether its stored job has the controller of 0.5.0, which passes all tags on to Traefik. */
-  readonly hasUnsafeController?: boolean;
+  /** Of a running ingress whose job the token may read. */
+  readonly hazard?: IngressHazard | undefined;
   /** Of a running ingress. */
   readonly traefik?: Fact<TraefikFacts> | undefined;
 }
@@ -56,7 +57,7 @@ const FAILURE = v.object({ error: v.string() });
 export async function collectDomainFacts(client: ApiClient, deadline: Deadline): Promise<DomainFacts | undefined> {
   const ingress = valueOf(await deadline.attempt((options) => readIngress(client, options)));
   if (ingress === undefined) return undefined;
-  const { Address, Domains, Namespaces, HasController } = ingress;
+  const { Address, Domains, Namespaces } = ingress;
   const domains = Domains.filter(({ Namespace }) => Address !== '' && Namespaces.includes(Namespace)).map(
     ({ Name }) => Name,
   );
@@ -65,25 +66,20 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   const job = await deadline.attempt((options) => client.get('/v1/job/{id}', INGRESS_JOB, options));
   const settings = ingressSettingsOf(valueOf(job));
   const traefik = collectTraefikFacts(client, job, deadline);
-  const hasUnsafeController = settings?.controller !== undefined && settings.controller.isIssuer !== true;
-  if (domains.length === 0) return { ...ingress, hasUnsafeController, certificates: {}, traefik: await traefik };
-  const issuer = HasController ? CONTROLLER_TASK : PROXY_TASK;
-  const log = deadline.attempt((options) => readLog(client, issuer, options));
+  const hazard = settings && hazardOf(settings);
+  if (domains.length === 0) return { ...ingress, hazard, certificates: {}, traefik: await traefik };
+  const log = deadline.attempt((options) => readLog(client, options));
   const sources = deadline.attempt(async () => {
     if (settings === undefined) return undefined;
     const authority = authorityOf(settings.server);
     return {
       authority,
-      chosen: chooseCertificates(HasController ? await listCertificates(client) : [], domains, {
-        authority,
-        nowMs: Date.now(),
-      }),
+      chosen: chooseCertificates(await listCertificates(client), domains, { authority, nowMs: Date.now() }),
     };
   });
   const entries = await mapLimit(domains, AT_ONCE, async (domain): Promise<[string, CertificateFacts]> => {
     const validity = await deadline.attempt(({ signal }) => askCertificate(Address, domain, signal));
-    const lines = valueOf(await log) ?? [];
-    const found = HasController ? errorOfController(lines, domain) : errorOfTraefik(lines, domain);
+    const found = errorOfController(valueOf(await log) ?? [], domain);
     const error = found && oneLine(found.slice(0, MAX_ERROR_LENGTH));
     const isWaiting =
       valueOf(validity) === null &&
@@ -95,19 +91,11 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
       { validity, error, isWaiting, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' },
     ];
   });
-  return { ...ingress, hasUnsafeController, certificates: Object.fromEntries(entries), traefik: await traefik };
+  return { ...ingress, hazard, certificates: Object.fromEntries(entries), traefik: await traefik };
 }
 
 /** Makes the ingress order its certificates again. */
-export const reorderCommand = ({ HasController }: DomainFacts): string =>
-  `steppe job restart -yes -namespace=${INGRESS}${HasController ? ` -task=${CONTROLLER_TASK}` : ''} ${INGRESS}`;
-
-function errorOfTraefik(lines: readonly string[], domain: string): string | undefined {
-  const line = lines.findLast(
-    (each) => each.includes(' ERR ') && each.includes('error=') && each.split(/[^\w.-]/).includes(domain),
-  );
-  return line?.slice(line.indexOf('error=') + 'error='.length);
-}
+export const REORDER_COMMAND = `steppe job restart -yes -namespace=${INGRESS} -task=${CONTROLLER_TASK} ${INGRESS}`;
 
 /** The last failure of its order, or one of all orders that none has followed. */
 function errorOfController(lines: readonly string[], domain: string): string | undefined {
@@ -120,16 +108,12 @@ function errorOfController(lines: readonly string[], domain: string): string | u
   return line && tryDecodeJson(FAILURE, line.slice(line.indexOf('{')))?.error;
 }
 
-/** Its last lines. */
-async function readLog(
-  client: ApiClient,
-  task: string,
-  options: { readonly signal: AbortSignal },
-): Promise<readonly string[]> {
+/** The last lines of the controller. */
+async function readLog(client: ApiClient, options: { readonly signal: AbortSignal }): Promise<readonly string[]> {
   const query = {
     id: await readAllocationId(client, options),
     namespace: INGRESS,
-    task,
+    task: CONTROLLER_TASK,
     type: 'stdout',
     origin: 'end',
     offset: LOG_BYTES,
@@ -146,11 +130,8 @@ async function collectTraefikFacts(client: ApiClient, job: Fact<Job>, deadline: 
   const output = await deadline.attempt(async (options) =>
     askRunningTraefik(client, await readAllocationId(client, options), options.signal),
   );
-  // A token that may only read gets what `ingress enable` has seen, or what the tag of the official image says.
-  const version =
-    'value' in output
-      ? versionIn(output.value)
-      : (settings.version ?? /^docker\.io\/library\/traefik:v(\d{1,4}\.\d{1,4}\.\d{1,4})$/.exec(settings.source)?.[1]);
+  // A token that may only read cannot ask Traefik.
+  const version = 'value' in output ? versionIn(output.value) : recordedVersion(settings);
   if (version !== undefined) {
     const release = replacementFor(version);
     const replacement = release === undefined ? undefined : { release, advice: installAdvice(settings, release) };

@@ -1,17 +1,23 @@
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
-import { errorMessage } from '@steppe/values';
-import { oneLine } from '@steppe/values/internal';
 import { registerJob } from '../apply/register-job.js';
-import { ensureNamespace, hasNamespace, hasSandbox } from '../built-in/built-in-job.js';
+import { ensureNamespace, hasNamespace } from '../built-in/built-in-job.js';
 import { appError } from '../errors.js';
 import type { Session } from '../events.js';
-import { listController, uploadController } from './controller-files.js';
+import { hazardOf } from './ingress-hazard.js';
 import { ingressJob, type IngressPlacement } from './ingress-job.js';
-import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory } from './ingress-node.js';
+import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory, requireSandbox } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import { DEFAULT_MEMORY, INGRESS, INGRESS_JOB, ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
-import { deleteSpareVolumes, ensureVolume, takeOverStorage } from './ingress-volume.js';
+import {
+  DEFAULT_MEMORY,
+  INGRESS,
+  INGRESS_JOB,
+  ingressSettingsOf,
+  type IngressSettings,
+  type NewSettings,
+} from './ingress-settings.js';
+import { deleteSpareVolumes, ensureVolume } from './ingress-volume.js';
+import { provideController } from './provide-controller.js';
 import { runIngress } from './run-ingress.js';
 import {
   proxyMemoryOf,
@@ -22,7 +28,7 @@ import {
   type StoredIngress,
 } from './stored-ingress.js';
 import { ENCODES_ALL_REQUESTS, isOlder, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
-import { hasOldImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
+import { hasUnsafeImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
 
 /** The ingress as it is, and the node on which it will run. */
 interface Survey {
@@ -45,12 +51,11 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   const wanted = settingsFor(request, namespace, survey);
 
   await ensureNamespace(client, INGRESS, 'The proxy of `steppe ingress`');
-  const controller = await sendController(session, survey);
   await awaitStopped(session, node.ID);
   const situation = { ...survey, running: stored.job && (await findRunning(client)) };
-  const settings = await chooseTraefik(session, situation, { ...wanted, controller }, request);
+  const controller = await provideController(session, situation);
+  const settings = { ...(await chooseTraefik(session, situation, { ...wanted, controller }, request)), controller };
   if (settings.requestLog === true) requireRequestLog(session, settings);
-  if (controller !== undefined) await keepAccount(session, situation);
   if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
     const message =
       'Let’s Encrypt refuses an -email at a domain for examples; pass your own address, or -email= for none';
@@ -64,21 +69,18 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   if (!isDetached) await deleteSpareVolumes(session, place, placement.volume);
 }
 
-/** Gives a running ingress today's controller and default image, unless it has them. */
+/** Replaces what is unsafe in a running ingress. A safe one stays, however old, because a change interrupts requests. */
 export async function renewIngress(session: IngressSession): Promise<void> {
   const {
     job,
     others: [namespace],
   } = await readStoredIngress({ ...session, namespace: '' });
   const settings = ingressSettingsOf(job);
-  if (namespace === undefined || settings === undefined) return;
-  const updatesTraefik = hasOldImage(settings);
-  const controller = await uploadController(session.client, listController());
-  if (!updatesTraefik && controller?.source === settings.controller?.source) return;
+  if (namespace === undefined || settings === undefined || hazardOf(settings) === undefined) return;
   session.report({ type: 'progress', message: '==> Renewing the ingress, which restarts it' });
   await enableIngress(
     { ...session, namespace },
-    { settings: {}, terms: {}, updatesTraefik, findNode: async (id) => id },
+    { settings: {}, terms: {}, updatesTraefik: hasUnsafeImage(settings), findNode: async (id) => id },
   );
 }
 
@@ -89,28 +91,8 @@ async function surveyIngress(session: IngressSession, request: IngressRequest): 
   const place = await readPlace(client, stored.job);
   const earlier = requireOwnSettings(stored.job, place.volume?.Name);
   const node = await chooseNode(client, request, place.volume?.NodeID);
+  requireSandbox(node);
   return { stored, place, earlier, node, isMove: stored.job !== undefined && place.volume?.NodeID !== node.ID };
-}
-
-/** Uploads the controller. `undefined` if the ingress has to do without, which is an error once it has had one. */
-async function sendController(
-  { client, report }: Session,
-  { node, earlier }: Survey,
-): Promise<IngressSettings['controller']> {
-  const without = (cause: string): undefined => {
-    if (earlier?.controller !== undefined)
-      throw appError('APP_REFUSED', `The controller of the ingress cannot run: ${cause}.`);
-    const message = `the ingress has no controller, so it routes by tags alone, also to unhealthy instances: ${cause}`;
-    report({ type: 'warning', message });
-  };
-  if (!hasSandbox(node)) return without(`the node ${oneLine(node.Name)} has no sandbox for the node driver`);
-  let files;
-  try {
-    files = listController();
-  } catch (error) {
-    return earlier?.controller?.isIssuer === true ? earlier.controller : without(errorMessage(error));
-  }
-  return uploadController(client, files);
 }
 
 /** Tries a Traefik that would replace a running one or is asked to log requests, and records its version. */
@@ -130,27 +112,19 @@ async function chooseTraefik(
 
 /** @throws APP_REFUSED if the ingress cannot log requests */
 function requireRequestLog({ report }: Session, settings: IngressSettings): void {
-  const { controller, version } = settings;
-  const refuse = (cause: string): Error => appError('APP_REFUSED', `-request-log needs ${cause}.`);
-  if (controller === undefined) throw refuse('the controller of the ingress');
-  if (version !== undefined && isOlder(version, '3.6.0')) throw refuse(`Traefik 3.6 or later, and not ${version}`);
+  const { version } = settings;
+  if (version !== undefined && isOlder(version, '3.6.0'))
+    throw appError('APP_REFUSED', `-request-log needs Traefik 3.6 or later, and not ${version}.`);
   if (version === undefined || !isOlder(version, ENCODES_ALL_REQUESTS)) return;
   const fault = `with Traefik ${version}, a visitor can make the request log lose lines of all apps, with a host or method that is not UTF-8`;
   report({ type: 'warning', message: `${fault}. ${installAdvice(settings, SAFE_TRAEFIK[0])}` });
-}
-
-/** A controller continues with the ACME account of a Traefik whose file it could not read. */
-async function keepAccount(session: Session, { earlier, running, isMove }: Situation): Promise<void> {
-  if (earlier === undefined || running === undefined) return;
-  if (earlier.controller === undefined || (isMove && earlier.controller.isIssuer !== true))
-    await takeOverStorage(session, running.ID, earlier);
 }
 
 /** Gives the ingress a volume on its node, and the memory that fits there. */
 async function makeRoom(
   { client, report, isDetached }: IngressSession,
   { stored, place, earlier, node, running, isMove }: Situation,
-  settings: IngressSettings,
+  settings: NewSettings,
 ): Promise<IngressPlacement> {
   // Unless the user has chosen, it keeps what it has, because a change would restart it.
   const keepsMemory = earlier?.controller !== undefined && running?.NodeID === node.ID;
@@ -169,7 +143,7 @@ async function makeRoom(
 }
 
 /** A later change can be rolled back only to a version without a canary. */
-async function removeCanary(client: ApiClient, settings: IngressSettings, placement: IngressPlacement): Promise<void> {
+async function removeCanary(client: ApiClient, settings: NewSettings, placement: IngressPlacement): Promise<void> {
   const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
   await registerJob(
     client,

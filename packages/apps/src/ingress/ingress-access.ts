@@ -2,9 +2,10 @@
 import type { Job } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { appError } from '../errors.js';
-import { listController, uploadController } from './controller-files.js';
+import { findRunning, requireSandbox } from './ingress-node.js';
 import type { IngressSession } from './ingress-session.js';
-import { ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
+import { INGRESS, ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
+import { provideController } from './provide-controller.js';
 import { runIngress, stopIngress } from './run-ingress.js';
 import { proxyMemoryOf, readPlace, readStoredIngress, requireOwnSettings } from './stored-ingress.js';
 
@@ -31,11 +32,11 @@ export async function allowDomain(
   if (!DOMAIN.test(domain))
     throw appError('APP_SETTING_INVALID', `Name a domain such as shop.example.com, got ${goQuote(given)}`);
   const { job, others, isServed } = await readStoredIngress(session);
-  const { grants: before = [], controller } = ingressSettingsOf(job) ?? {};
-  if (controller === undefined || job?.Stop !== false || !(isServed || remove))
+  const before = ingressSettingsOf(job)?.grants ?? [];
+  if (job?.Stop !== false || !(isServed || remove))
     throw appError(
       'APP_REFUSED',
-      `No ingress with a controller serves the namespace "${namespace}". Run \`steppe ingress enable -namespace=${namespace}\` first.`,
+      `No ingress serves the namespace "${namespace}". Run \`steppe ingress enable -namespace=${namespace}\` first.`,
     );
   // A domain goes to one app.
   const kept = before.filter(
@@ -65,9 +66,16 @@ async function changeAccess(
     hasCanary: false,
   };
   let { controller } = settings;
-  if (controller !== undefined && controller.isIssuer !== true) {
-    session.report({ type: 'warning', message: 'the ingress restarts, because its controller is that of 0.5.0' });
-    controller = await uploadController(session.client, listController());
+  if (controller?.isIssuer !== true) {
+    const { client, report } = session;
+    const node = await client.get('/v1/node/{id}', { id: volume.NodeID });
+    requireSandbox(node, ` \`steppe job stop -namespace=${INGRESS} ${INGRESS}\` stops it for all namespaces.`);
+    report({ type: 'warning', message: 'the ingress restarts, because it has no safe controller yet' });
+    controller = await provideController(session, {
+      earlier: settings,
+      running: await findRunning(client),
+      isMove: false,
+    });
   }
   await runIngress(session, job, { ...settings, ...changes, controller }, placement);
 }

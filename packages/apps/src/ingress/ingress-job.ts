@@ -5,7 +5,7 @@ import type { ShippedProgram } from '../built-in/program-files.js';
 import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
-import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
+import { CERTIFICATES, INGRESS, type IngressSettings, type NewSettings } from './ingress-settings.js';
 import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
 import { exportQueueOf, proxyArguments, requestLogVariables } from './traefik-arguments.js';
 
@@ -29,20 +29,20 @@ const STYLE: SourceStyle = {
 };
 
 /** Reading services needs `read-job`. The controller also reads the addresses of nodes, and stores certificates. */
-export function policyText(namespaces: readonly string[], hasController = false): string {
+export function policyText(namespaces: readonly string[]): string {
   const variables = block(
     'variables',
     named('path', 'certificates/*', attributes({ capabilities: ['list', 'read', 'write', 'destroy'] })),
   );
-  const rules = [...new Set([...namespaces, ...(hasController ? [INGRESS] : [])])].map((name) =>
+  const rules = [...new Set([...namespaces, INGRESS])].map((name) =>
     named(
       'namespace',
       name,
       namespaces.includes(name) ? attributes({ capabilities: ['read-job'] }) : '',
-      hasController && name === INGRESS ? variables : '',
+      name === INGRESS ? variables : '',
     ),
   );
-  return `${[...rules, ...(hasController ? [block('node', attributes({ policy: 'read' }))] : [])].join('\n\n')}\n`;
+  return `${[...rules, block('node', attributes({ policy: 'read' }))].join('\n\n')}\n`;
 }
 
 export interface IngressPlacement {
@@ -55,7 +55,7 @@ export interface IngressPlacement {
   readonly hasCanary: boolean;
 }
 
-export const ingressJob = (settings: IngressSettings, placement: IngressPlacement): JobContent =>
+export const ingressJob = (settings: NewSettings, placement: IngressPlacement): JobContent =>
   contentOf(INGRESS, placement.nodeId, proxyGroup(settings, placement), {
     Priority: 80,
     NodePool: 'all',
@@ -81,17 +81,21 @@ function contentOf(id: string, nodeId: string, group: TaskGroupInput, fields: Jo
 }
 
 function proxyGroup(
-  settings: IngressSettings,
+  settings: NewSettings,
   { volume, memory, autoRevert, hasCanary }: IngressPlacement,
 ): TaskGroupInput {
-  const { controller } = settings;
-  const ports = Object.entries({ http: 80, https: 443, ...(controller && { private: PRIVATE_PORT }) });
+  const ports = Object.entries({ http: 80, https: 443, private: PRIVATE_PORT });
   const times = { Interval: seconds(2), Timeout: seconds(5) };
-  const check = controller
-    ? { Type: 'http', PortLabel: 'private', Path: '/', TaskName: PROXY_TASK, ...times, Header: { Host: [READY_HOST] } }
-    : { Type: 'tcp', ...times };
+  const check = {
+    Type: 'http',
+    PortLabel: 'private',
+    Path: '/',
+    TaskName: PROXY_TASK,
+    ...times,
+    Header: { Host: [READY_HOST] },
+  };
   return {
-    Meta: { [INGRESS_META]: '', ...(controller && { [PRIVATE_PORTS_META]: 'private' }) },
+    Meta: { [INGRESS_META]: '', [PRIVATE_PORTS_META]: 'private' },
     Update: {
       MinHealthyTime: seconds(3),
       HealthyDeadline: seconds(180),
@@ -109,14 +113,10 @@ function proxyGroup(
   };
 }
 
-function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[] {
+function tasksOf(settings: NewSettings, memory: number): readonly TaskInput[] {
   const { controller, ca, email, server, requestLog } = settings;
-  // The task that orders certificates gets these.
-  const Templates = ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }];
-  const proxy = { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings, memory), 200, memory) };
-  if (controller === undefined) return [{ ...proxy, Identity: { Env: true }, Templates }];
   return [
-    proxy,
+    { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings, memory), 200, memory) },
     {
       Name: CONTROLLER_TASK,
       ...programFields(controller, 'run', 320),
@@ -127,7 +127,7 @@ function tasksOf(settings: IngressSettings, memory: number): readonly TaskInput[
         ACME_EMAIL: email,
         ...(requestLog === true && { REQUEST_LOG_QUEUE: `${exportQueueOf(memory)}` }),
       },
-      Templates,
+      Templates: ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }],
     },
     { Name: 'wait', ...programFields(controller, 'wait', 96) },
   ];

@@ -1,14 +1,16 @@
 // The node of the ingress, and the room that it has there.
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { oneLine } from '@steppe/values/internal';
 import { watchUntil } from '#workstation';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { planJob } from '../apply/register-job.js';
+import { hasSandbox } from '../built-in/built-in-job.js';
 import { appError } from '../errors.js';
 import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import type { IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import { DEFAULT_MEMORY, INGRESS_JOB, type IngressSettings } from './ingress-settings.js';
+import { DEFAULT_MEMORY, INGRESS_JOB, type NewSettings } from './ingress-settings.js';
 
 const LEAST_MEMORY = 256;
 const MAX_MEMORY_SHARE = 0.4;
@@ -46,6 +48,15 @@ export async function chooseNode(
   );
 }
 
+/** Traefik alone would let any job take a domain. @param alternative - a further remedy */
+export function requireSandbox(node: Node, alternative = ''): void {
+  if (hasSandbox(node)) return;
+  throw appError(
+    'APP_REFUSED',
+    `The ingress needs the sandbox of the node driver for its controller, and the node ${oneLine(node.Name)} has none. Run its agent as root on Linux, with "sandbox" in allowed_isolation, or choose another node with \`steppe ingress enable -node=NODE\`.${alternative}`,
+  );
+}
+
 const listAllocations = async (client: ApiClient): Promise<readonly AllocationListStub[]> =>
   (await unlessMissing(client.get('/v1/job/{id}/allocations', INGRESS_JOB))) ?? [];
 
@@ -71,7 +82,7 @@ export const defaultMemory = ({ NodeResources }: Node): number =>
 /** Halves the memory while the node lacks it. */
 export async function fitMemory(
   client: ApiClient,
-  settings: IngressSettings,
+  settings: NewSettings,
   placement: IngressPlacement,
 ): Promise<IngressPlacement> {
   if (placement.memory <= LEAST_MEMORY) return placement;

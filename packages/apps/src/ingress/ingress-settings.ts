@@ -31,13 +31,12 @@ const SETTINGS = v.object({
   readTimeout: v.optional(v.string()),
   responseTimeout: v.optional(v.string()),
   trustedProxies: v.optional(v.array(v.string())),
-  /** Only with a controller. */
   requestLog: v.optional(v.boolean()),
   /** In MiB, if the user has chosen it. */
   memory: v.optional(v.number()),
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),
   terms: v.optional(NAMESPACE_TERMS),
-  /** Its upload. Without one, Traefik reads tags from the servers, and orders certificates itself. */
+  /** Its upload. Earlier releases have also stored an ingress without one, which the next change gives one. */
   controller: v.optional(
     v.object({
       source: v.string(),
@@ -49,6 +48,8 @@ const SETTINGS = v.object({
 });
 
 export type IngressSettings = v.InferOutput<typeof SETTINGS>;
+/** Those with which a job is written. */
+export type NewSettings = IngressSettings & { readonly controller: NonNullable<IngressSettings['controller']> };
 
 /** `undefined` if it is not an ingress. */
 export const ingressSettingsOf = (job: Job | undefined): IngressSettings | undefined =>

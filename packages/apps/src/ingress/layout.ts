@@ -6,12 +6,12 @@ export const VOLUME_DIRECTORY = '/certificates';
 export const PROXY_FILE = `${VOLUME_DIRECTORY}/proxy.yml`;
 export const CATALOG_SOCKET = `${VOLUME_DIRECTORY}/catalog.sock`;
 export const ACCESS_LOG_SOCKET = `${VOLUME_DIRECTORY}/access-log.sock`;
-/** Where an ingress without a controller has its certificates. */
+/** Where the Traefik of an earlier ingress without a controller has kept its certificates. */
 export const SHARED_STORAGE = `${VOLUME_DIRECTORY}/acme.json`;
 /** The proxy answers for this host once it has its routes. */
 export const READY_HOST = 'ready.invalid';
 
-/** In the directory of the task that orders certificates. */
+/** In the directory of the controller. */
 export const ACME_CA_FILE = 'local/acme-ca.pem';
 export const CHALLENGE_PATH = '/.well-known/acme-challenge/';
 /** On port 80, it answers {@link ORDER_WAITS} for a domain whose order a share holds back. A team cannot read the log. */

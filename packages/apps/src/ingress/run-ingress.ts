@@ -6,19 +6,19 @@ import { registerJob, requireRoom } from '../apply/register-job.js';
 import { applyJobPolicy, unlessWithoutAcl } from '../built-in/built-in-job.js';
 import { ingressJob, policyText, type IngressPlacement } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
-import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type IngressSettings } from './ingress-settings.js';
+import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type NewSettings } from './ingress-settings.js';
 
 /** Writes the policy and the job of the ingress. @returns whether the change has succeeded */
 export async function runIngress(
   { client, follow }: IngressSession,
   earlier: Job | undefined,
-  settings: IngressSettings,
+  settings: NewSettings,
   placement: IngressPlacement,
 ): Promise<boolean> {
   const autoRevert = placement.autoRevert && (await isSafeToRevert(client, settings));
   const job = ingressJob(settings, { ...placement, autoRevert });
   await requireRoom(client, job.Job);
-  await applyJobPolicy(client, INGRESS, policyText(settings.namespaces, settings.controller !== undefined));
+  await applyJobPolicy(client, INGRESS, policyText(settings.namespaces));
   const { EvalID } = await registerJob(client, job, earlier?.JobModifyIndex ?? 0);
   return follow(EvalID, 'run');
 }
@@ -32,7 +32,7 @@ export async function stopIngress({ client, follow }: IngressSession, job: Job |
 /** A rollback must not bring back a namespace, a grant or trust that was removed, nor a canary, for which the ports are taken. */
 async function isSafeToRevert(
   client: ApiClient,
-  { namespaces, grants = [], terms = [] }: IngressSettings,
+  { namespaces, grants = [], terms = [] }: NewSettings,
 ): Promise<boolean> {
   const versions = (await unlessMissing(client.get('/v1/job/{id}/versions', INGRESS_JOB)))?.Versions ?? [];
   // The newest version may still become stable.

@@ -1,5 +1,5 @@
 import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
-import { ACCESS_LOG_SOCKET, ACME_CA_FILE, CATALOG_SOCKET, PRIVATE_PORT, PROXY_FILE, SHARED_STORAGE } from './layout.js';
+import { ACCESS_LOG_SOCKET, CATALOG_SOCKET, PRIVATE_PORT, PROXY_FILE } from './layout.js';
 
 const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
 
@@ -40,13 +40,7 @@ export const requestLogVariables = (queue: number): Record<string, string> => ({
 });
 
 export function proxyArguments(settings: IngressSettings, memory: number): readonly string[] {
-  const {
-    namespaces,
-    controller,
-    readTimeout = DEFAULT_READ_TIMEOUT,
-    responseTimeout = '0',
-    trustedProxies = [],
-  } = settings;
+  const { readTimeout = DEFAULT_READ_TIMEOUT, responseTimeout = '0', trustedProxies = [] } = settings;
   // Otherwise Traefik turns each into `&`.
   const keepSemicolons = (name: string): string => `--entryPoints.${name}.http.encodeQuerySemicolons=true`;
   const entryPoint = (name: string, port: number): readonly string[] => [
@@ -54,7 +48,7 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     `--entryPoints.${name}.transport.respondingTimeouts.readTimeout=${readTimeout}`,
     keepSemicolons(name),
   ];
-  const common = [
+  return [
     ...COMMON,
     '--entryPoints.web.address=:80',
     keepSemicolons('web'),
@@ -72,18 +66,7 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     '--providers.nomad.exposedByDefault=false',
     '--providers.nomad.watch=true',
     // After a stream of events has ended, Traefik would list the services without a pause.
-    `--providers.nomad.throttleDuration=${controller === undefined ? '1s' : '50ms'}`,
-  ];
-  if (controller === undefined)
-    return [
-      ...common,
-      '--entryPoints.websecure.http.tls.certResolver=acme',
-      ...acmeArguments(settings),
-      '--providers.nomad.endpoint.address=${NOMAD_UNIX_ADDR}',
-      `--providers.nomad.namespaces=${namespaces.join()}`,
-    ];
-  return [
-    ...common,
+    '--providers.nomad.throttleDuration=50ms',
     // The route of challenges comes first.
     '--entryPoints.web.http.redirections.entryPoint.priority=1',
     '--entryPoints.websecure.http.tls=true',
@@ -99,12 +82,3 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     ...(settings.requestLog === true ? requestLogArguments(exportQueueOf(memory)) : []),
   ];
 }
-
-const acmeArguments = ({ email, server, ca }: IngressSettings): readonly string[] =>
-  Object.entries({
-    storage: SHARED_STORAGE,
-    'httpChallenge.entryPoint': 'web',
-    email,
-    caServer: server,
-    caCertificates: ca && `/${ACME_CA_FILE}`,
-  }).flatMap(([name, value]) => (value === '' ? [] : `--certificatesResolvers.acme.acme.${name}=${value}`));

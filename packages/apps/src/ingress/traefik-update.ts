@@ -59,9 +59,15 @@ function raiseImage(settings: IngressSettings, version: string | undefined): Ing
   return { ...settings, source: DEFAULT_IMAGE, isDefaultImage: true };
 }
 
-/** Whether the ingress runs an earlier default image, which may have known holes. */
-export const hasOldImage = (settings: IngressSettings): boolean =>
-  raiseImage(settings, settings.version).source !== settings.source;
+/** What `ingress enable` has seen, or what the tag of the official image says. */
+export const recordedVersion = ({ version, source }: IngressSettings): string | undefined =>
+  version ?? /^docker\.io\/library\/traefik:v(\d{1,4}\.\d{1,4}\.\d{1,4})$/.exec(source)?.[1];
+
+/** Whether the ingress runs an earlier default image that has known holes, or whose release is unknown. */
+export function hasUnsafeImage(settings: IngressSettings): boolean {
+  const version = recordedVersion(settings);
+  return followsDefault(settings) && (version === undefined || isOlder(version, SAFE_TRAEFIK[0]));
+}
 
 const followsDefault = ({ driver, source, isDefaultImage }: IngressSettings): boolean =>
   driver !== 'exec' && (isDefaultImage ?? source === EARLIER_IMAGE);

@@ -11,6 +11,8 @@ const VOLUME = { ID: 'v', Name: 'certificates', NodeID: 'aa', PluginID: 'mkdir' 
 const POLICY = '/v1/acl/policy/steppe-ingress';
 const JOB = '/v1/job/steppe-ingress';
 const SPARE = '/v1/volume/host/v';
+const SANDBOX = { 'driver.node.isolation': 'sandbox' };
+const CONTROLLER = { controller: { source: 'upload::x', module: 'main.mjs', isIssuer: true } };
 const CREATE = 'PUT /v1/volume/host/create';
 
 const fails =
@@ -28,6 +30,7 @@ const node = (ID: string, CreateIndex: number, changes: object = {}) => ({
   CreateIndex,
   Status: 'ready',
   SchedulingEligibility: 'eligible',
+  Attributes: SANDBOX,
   ...changes,
 });
 const nodeWith = (changes: object): Script => ({ 'GET /v1/node/aa': node('aa', 3, changes) });
@@ -36,7 +39,7 @@ const volumes = (...all: readonly object[]): Script => ({
 });
 
 function version(namespaces: readonly string[], state: object = { Stable: true }, settings: object = {}) {
-  const Meta = { steppe_ingress: JSON.stringify({ ...DEFAULTS, namespaces, ...settings }) };
+  const Meta = { steppe_ingress: JSON.stringify({ ...DEFAULTS, namespaces, ...CONTROLLER, ...settings }) };
   return { Stop: false, JobModifyIndex: 9, Meta, ...mounting(), ...state };
 }
 
@@ -63,6 +66,7 @@ async function run(command: string, flags: readonly string[], Versions = [versio
     ],
     ...nodeWith({}),
     'GET /v1/node/bb': node('bb', 4),
+    '*': ({ path }) => (path.startsWith('/v1/upload/') ? { body: {} } : { status: 404, body: 'not found' }),
     'PUT /v1/namespace/steppe-ingress': {},
     [CREATE]: { Volume: VOLUME },
     'GET /v1/volume/host/v': { State: 'ready' },
@@ -77,12 +81,12 @@ async function run(command: string, flags: readonly string[], Versions = [versio
   });
   const result = await agent.run(command === 'upgrade' ? command : `ingress ${command}`, flags, `a key\n${CA}\n`);
   await agent.stop();
-  const writes = agent.requests.filter(({ method, path }) => method !== 'GET' && !path.endsWith('/plan'));
+  const writes = agent.requests.filter(({ method, path }) => method !== 'GET' && !/\/plan$|^\/v1\/upload\//.test(path));
   const bodies = Object.fromEntries(writes.map(({ method, path, body }) => [`${method} ${path}`, body]));
   const registered = bodies['PUT /v1/jobs'];
   const job = jsonField(registered, 'Job') as Job | undefined;
   // Each request is for the namespace of the ingress, and none purges or forces anything.
-  const isExempt = (path: string) => path.startsWith('/v1/upload/') || (path === SPARE && `DELETE ${SPARE}` in script);
+  const isExempt = (path: string) => path === `${JOB}-trial` || (path === SPARE && `DELETE ${SPARE}` in script);
   for (const { query } of writes.filter(({ path }) => !isExempt(path)))
     expect({ purge: 'false', ...query }).toEqual({ purge: 'false', namespace: 'steppe-ingress' });
   return {
@@ -103,12 +107,14 @@ const refusal = (text: string, writes: readonly string[] = []) => ({
   writes,
 });
 
-const policyText = (names: readonly string[]): string =>
-  names.map((name) => `namespace "${name}" {\n  capabilities = ["read-job"]\n}\n`).join('\n');
+const policyText = (names: readonly string[]) =>
+  expect.stringMatching(
+    new RegExp(`^${names.map((name) => `namespace "${name}" {[^}]+}\\s+`).join('')}namespace "steppe-ingress"`),
+  );
 
 const BOTH = ['default', 'other'];
 const UNSTABLE = { Stable: false };
-const CONTROLLER = { controller: { source: 'upload::x', module: 'main.mjs', isIssuer: true } };
+const NONE = { controller: undefined };
 const RUNNING = {
   [`GET ${JOB}/allocations`]: [{ ID: 'r', NodeID: 'aa', ClientStatus: 'running', DesiredStatus: 'run' }],
 };
@@ -163,7 +169,7 @@ describe('ingress enable', () => {
     expect(bodies).toMatchObject({
       [CREATE]: { Volume: { Name: 'certificates', NodeID: 'aa' } },
       [`PUT ${POLICY}`]: {
-        Rules: 'namespace "default" {\n  capabilities = ["read-job"]\n}\n',
+        Rules: policyText(['default']),
         JobACL: { Namespace: 'steppe-ingress', JobID: 'steppe-ingress' },
       },
       'PUT /v1/jobs': {
@@ -172,19 +178,21 @@ describe('ingress enable', () => {
         Job: { ID: 'steppe-ingress', Namespace: 'steppe-ingress', Priority: 80 },
       },
     });
-    expect(settings).toEqual(DEFAULTS);
+    expect(settings).toEqual({ ...DEFAULTS, controller: expect.objectContaining({ isIssuer: true }) });
     expect(group).toMatchObject({
-      Networks: [{ ReservedPorts: [{ Value: 80 }, { Value: 443 }] }],
+      Networks: [{ ReservedPorts: [{ Value: 80 }, { Value: 443 }, { Value: 4_680 }] }],
       Tasks: [
         {
           Config: {
             command: 'traefik',
             args: expect.arrayContaining([
-              '--providers.nomad.namespaces=default',
+              '--providers.nomad.endpoint.address=unix:///certificates/catalog.sock',
               '--providers.nomad.exposedByDefault=false',
             ]),
           },
         },
+        { Name: 'controller' },
+        { Name: 'wait' },
       ],
     });
   });
@@ -282,11 +290,7 @@ describe('ingress enable', () => {
   ])('chooses the memory of %s', async (_, flags, Versions, MemoryMB) => {
     const { group } = await run('enable', ['-detach', ...flags], Versions, {
       ...RUNNING,
-      ...nodeWith({
-        NodeResources: { Memory: { MemoryMB: 16_000 } },
-        Attributes: { 'driver.node.isolation': 'sandbox' },
-      }),
-      '*': {},
+      ...nodeWith({ NodeResources: { Memory: { MemoryMB: 16_000 } } }),
     });
     expect(group?.Tasks?.[0]?.Resources).toMatchObject({ MemoryMB });
   });
@@ -296,7 +300,7 @@ describe('ingress enable', () => {
       await run('enable', ['-detach'], [], nodeWith({ NodeResources: { Memory: { MemoryMB: 1_000 } } })),
     ).toMatchObject({
       error: expect.stringContaining('the proxy has 400 MiB'),
-      group: { Tasks: [{ Resources: { MemoryMB: 400 }, Env: { GOMEMLIMIT: '340MiB' } }] },
+      group: { Tasks: [{ Resources: { MemoryMB: 400 }, Env: { GOMEMLIMIT: '340MiB' } }, {}, {}] },
     });
   });
 
@@ -319,7 +323,7 @@ describe('ingress enable', () => {
       'enable',
       ['-detach'],
       [],
-      nodeWith({ Attributes: { 'unique.network.ip-address': address } }),
+      nodeWith({ Attributes: { ...SANDBOX, 'unique.network.ip-address': address } }),
     );
     expect(out.includes('That address is private')).toBe(isPrivate);
   });
@@ -379,7 +383,6 @@ describe('ingress enable', () => {
       ['3.7.23', 0, /^$/],
     ])('-request-log finds Traefik %s, and ends with %d', async (release, code, error) => {
       const script = {
-        ...nodeWith({ Attributes: { 'driver.node.isolation': 'sandbox' } }),
         'GET /v1/client/fs/logs/t': () => ({ body: `Version:      ${release}\n` }),
         'PUT /v1/jobs': { EvalID: '', JobModifyIndex: 1 },
       };
@@ -392,15 +395,9 @@ describe('ingress enable', () => {
     });
   });
 
-  test('refuses a request log without a controller, and shows that it is off', async () => {
-    expect(await run('enable', ['-detach', '-request-log'])).toMatchObject(refusal('needs the controller'));
+  test('shows that the request log is off', async () => {
     expect((await run('status', [])).out).toMatch(/Request Log += off/);
     expect((await run('status', [], [])).out).toContain('The ingress is off');
-  });
-
-  test('does not give up its controller', async () => {
-    const earlier = { controller: { source: 'upload::x', module: 'main.mjs' } };
-    expect(await run('enable', ['-detach'], [version(['default'], {}, earlier)])).toMatchObject(refusal('cannot run'));
   });
 
   test('does not bring back the namespaces of a stopped ingress', async () => {
@@ -433,6 +430,7 @@ describe('ingress enable', () => {
     ['needs a management token', { [`GET ${JOB}`]: fails(403) }, 0],
     ['needs a management token', { [`GET ${POLICY}`]: fails(403) }, 0],
     ['no node that is ready', { 'GET /v1/nodes': [] }, 0],
+    ['Run its agent as root', nodeWith({ Attributes: {} }), 0],
     ['did not create the volume', volumes({ PluginID: '' }), 0],
     ['several volumes', volumes({}, { NodeID: 'bb' }), 0],
     ['Error creating the namespace', { 'PUT /v1/namespace/steppe-ingress': fails(403) }, 1],
@@ -464,26 +462,88 @@ describe('ingress enable', () => {
   });
 });
 
-test('an upgrade renews the controller and the default image once, and keeps the settings', async () => {
-  const script = { ...SUCCEEDS, 'GET /v1/acl/token/self': { Type: 'management' }, 'GET /v1/jobs': [], '*': {} };
-  const absent = { 'GET /v1/job/backups': fails(404), 'GET /v1/job/steppe-notifications': fails(404) };
-  const none = { ...absent, 'GET /v1/acl/policies': [], 'GET /v1/allocations': [], [`GET ${JOB}/allocations`]: [] };
-  const sandbox = nodeWith({ Attributes: { 'driver.node.isolation': 'sandbox' } });
-  const upgrade = (settings: object) =>
-    run('upgrade', ['-jobs'], [version(BOTH, undefined, settings)], { ...script, ...none, ...sandbox });
-  const { settings, error } = await upgrade({ ...CONTROLLER, email: 'a@b.test' });
-  expect([error, settings]).toMatchObject(['', { namespaces: BOTH, email: 'a@b.test' }]);
-  expect(settings?.controller?.source).not.toBe(CONTROLLER.controller.source);
-  expect(await upgrade(settings ?? {})).toMatchObject({ code: 0, registered: undefined });
-  const image = await upgrade({ ...settings, driver: 'docker', source: 'docker.io/library/traefik:v3.7' });
-  expect(image.out).toContain('Renewing the ingress');
+describe('upgrade -jobs', () => {
+  const upgrade = (settings: object, script: Script = {}) =>
+    run('upgrade', ['-jobs'], [version(BOTH, undefined, { email: 'a@b.test', ...settings })], {
+      ...SUCCEEDS,
+      'GET /v1/acl/token/self': { Type: 'management' },
+      'GET /v1/agent/members': { Members: [] },
+      'GET /v1/jobs': [],
+      'GET /v1/acl/policies': [],
+      'GET /v1/allocations': [],
+      ...script,
+    });
+  const image = (tag: string, more = {}) => ({ driver: 'docker', source: `docker.io/library/traefik:${tag}`, ...more });
+
+  test.each([
+    ['another safe controller', {}, false],
+    ['no controller', NONE, true],
+    ['the controller of 0.5.0', { controller: { source: 'upload::x', module: 'main.mjs' } }, true],
+    ['a default image with holes', image('v3.7.1', { isDefaultImage: true }), true],
+    ['a default image of an unknown release', image('v3.7'), true],
+    ['a default image of a safe release', image('v3.7', { version: '3.7.999' }), false],
+    ['a newer default image', image('v9.0.0', { isDefaultImage: true }), false],
+    ['an image of the user', image('v3.7.1', { isDefaultImage: false }), false],
+  ])('whether it restarts an ingress with %s', async (_, settings, restarts) => {
+    const { out, writes } = await upgrade(settings, nodeWith({ Drivers: { docker: { Healthy: true } } }));
+    expect([out.includes('Renewing the ingress'), writes.length > 0]).toEqual([restarts, restarts]);
+  });
+
+  test('keeps the settings, and changes nothing the second time', async () => {
+    const { settings = {}, code } = await upgrade(NONE);
+    expect([code, settings]).toMatchObject([
+      0,
+      { namespaces: BOTH, email: 'a@b.test', controller: { isIssuer: true } },
+    ]);
+    expect(await upgrade(settings)).toMatchObject({ code: 0, writes: [] });
+  });
+
+  test('goes on after failures, and names each', async () => {
+    const { code, error, writes } = await upgrade(NONE, {
+      ...nodeWith({ Attributes: {} }),
+      'GET /v1/job/steppe-notifications': fails(400),
+    });
+    expect([code, writes]).toEqual([1, []]);
+    expect(error).toMatch(/needs the sandbox[^]*Not renewed: the ingress, the watcher\./);
+  });
+
+  test.each<[string, Script]>([
+    ['no management token', { 'GET /v1/acl/token/self': { Type: 'client' } }],
+    ['runs version 0.6.0', { 'GET /v1/nodes': [node('aa', 3, { Version: '2+steppe.0.6.0' })] }],
+  ])('renews nothing with the reason "%s"', async (text, script) => {
+    expect(await upgrade(NONE, script)).toMatchObject(refusal(text));
+  });
 });
+
+describe.each([['enable'], ['disable'], ['allow', 'a.example.com']])(
+  'ingress %s without a controller',
+  (command, ...args) => {
+    const change = (script: Script) => run(command, ['-detach', ...args], [version(BOTH, {}, NONE)], script);
+
+    test('adds one, and copies the certificates of the running Traefik', async () => {
+      expect(await change(RUNNING)).toMatchObject({
+        code: 0,
+        // The scripted agent runs no commands.
+        error: expect.stringContaining('could not be copied'),
+        group: { Tasks: [{}, { Name: 'controller' }, {}] },
+      });
+    });
+
+    test('changes nothing on a node without the sandbox', async () => {
+      expect(await change(nodeWith({ Attributes: {} }))).toMatchObject(refusal('ingress enable -node=NODE'));
+    });
+  },
+);
 
 describe('ingress disable', () => {
   const STOP = [`DELETE ${POLICY}`, `DELETE ${JOB}`];
 
   test('stops the ingress after the last namespace, and keeps its volume', async () => {
-    expect(await run('disable', ['-detach'])).toMatchObject({ code: 0, writes: STOP });
+    const stored = [version(['default'], {}, NONE)];
+    expect(await run('disable', ['-detach'], stored, nodeWith({ Attributes: {} }))).toMatchObject({
+      code: 0,
+      writes: STOP,
+    });
   });
 
   test.each([
@@ -491,7 +551,7 @@ describe('ingress disable', () => {
     [{ isIssuer: true }, true],
   ])('with a controller that has %j, whether it stays is %s', async (changes, stays) => {
     const controller = { source: 'upload::x', module: 'main.mjs', ...changes };
-    const { group, error } = await run('disable', ['-detach'], [version(BOTH, {}, { controller })], { '*': {} });
+    const { group, error } = await run('disable', ['-detach'], [version(BOTH, {}, { controller })]);
     expect(group?.Tasks?.map(({ Name }) => Name)).toEqual(['traefik', 'controller', 'wait']);
     expect([JSON.stringify(group).includes('upload::x'), error.includes('restarts')]).toEqual([stays, !stays]);
   });
@@ -555,9 +615,8 @@ describe('ingress allow', () => {
     ['*.example.com', 'Name a domain', CONTROLLER, {}],
     ['-remove', 'Name a domain', CONTROLLER, {}],
     ['-remove a.example.com', 'has no permission', CONTROLLER, {}],
-    ['-namespace=third a.example.com', 'No ingress with a controller', CONTROLLER, {}],
-    ['a.example.com', 'No ingress with a controller', {}, {}],
-    ['-remove -namespace=other a.example.com', 'No ingress with a controller', CONTROLLER, { Stop: true }],
+    ['-namespace=third a.example.com', 'No ingress serves', CONTROLLER, {}],
+    ['-remove -namespace=other a.example.com', 'No ingress serves', CONTROLLER, { Stop: true }],
   ])('refuses %s with "%s"', async (flags, text, settings, state) => {
     expect(await allow(flags, [OWNER], settings, state)).toMatchObject(refusal(text));
   });

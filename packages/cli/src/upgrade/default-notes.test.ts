@@ -49,6 +49,7 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
     nodes: [],
     namespaces: [],
     served: [],
+    ingressLacksSandbox: false,
     unfiltered: new Set<string>(),
     ...facts,
   };

@@ -1,8 +1,8 @@
 import type { ApiClient, JobListStub, Node, RequestOptions } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
-import { unlessWithoutAcl } from '@steppe/apps/internal';
+import { hasSandbox, unlessWithoutAcl } from '@steppe/apps/internal';
 import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
-import { privatePortsProblem } from '@steppe/domain/internal';
+import { INGRESS_JOB, privatePortsProblem } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 
 /** What the notes about jobs know of their region, as far as the token may read it. */
@@ -15,6 +15,8 @@ export interface RegionFacts {
   readonly namespaces: readonly Namespace[];
   /** The namespaces that the ingress serves. */
   readonly served: readonly string[];
+  /** Whether the ingress runs on a node without the sandbox, which its controller needs. */
+  readonly ingressLacksSandbox: boolean;
   /** The jobs, as `NAMESPACE/ID`, with ports beyond loopback on a node that cannot close them. */
   readonly unfiltered: ReadonlySet<string>;
 }
@@ -44,6 +46,7 @@ export async function readRegionFacts(
     .filter((each) => each.AllocatedResources?.Shared?.Ports?.some(({ HostIP = '' }) => !/^127\.|^::1$/.test(HostIP)));
   const namespaces = (await ifReadable(client.get('/v1/namespaces', {}, options))) ?? [];
   const ingress = await ifReadable(client.get('/v1/steppe/ingress', { namespace: '*', stale: true }, options));
+  const proxies = await ifReadable(client.get('/v1/job/{id}/allocations', INGRESS_JOB, options));
   const policies = await ifReadable(unlessWithoutAcl(client.get('/v1/acl/policies', {}, options)));
   return {
     jobs,
@@ -51,6 +54,10 @@ export async function readRegionFacts(
     nodes: stubs && nodes.map(({ Attributes }) => Attributes ?? {}),
     namespaces: namespaces.map((each) => NAMESPACE_WIRE.decode(each, 'Namespace')),
     served: ingress?.Namespaces ?? [],
+    ingressLacksSandbox: (proxies ?? []).some(
+      ({ NodeID, DesiredStatus }) =>
+        DesiredStatus === 'run' && nodes.some((node) => node.ID === NodeID && !hasSandbox(node)),
+    ),
     unfiltered: new Set(exposed.map(({ Namespace, JobID }) => `${Namespace}/${JobID}`)),
   };
 }

@@ -73,12 +73,30 @@ test.each([
   expect((await check(['-from=0.6.1'], { script })).out).toMatch(/^Upgrade from 0\.6\.1 /);
 });
 
-test('the restart of the ingress is named only before the upgrade', async () => {
-  const job = { ...jobSpec('steppe-ingress'), Namespace: 'steppe-ingress' };
-  const script = { 'GET /v1/jobs': [job], 'GET /v1/job/steppe-ingress': job };
-  expect((await check(['-from=0.6.0'], { script })).out).toContain('steppe upgrade -jobs');
-  expect((await check(['-from=0.7.0'], { script })).out).not.toContain('steppe upgrade -jobs');
-});
+test.each([
+  ['0.6.0', { isIssuer: true }, 'sandbox', []],
+  ['0.6.0', {}, 'sandbox', ['upgrade -jobs']],
+  ['0.7.0', {}, 'sandbox', []],
+  ['0.6.0', undefined, 'sandbox', ['upgrade -jobs']],
+  ['0.6.0', undefined, 'process', ['ingress enable -node', 'upgrade -jobs']],
+])(
+  'from %s, an ingress with the controller %j on a node with %s has the steps %j',
+  async (from, fields, modes, steps) => {
+    const controller = fields && { source: 'upload::x', module: 'main.mjs', ...fields };
+    const settings = { namespaces: [], driver: 'exec', source: 'traefik', email: '', server: '', ca: '', controller };
+    const Meta = { steppe_ingress: JSON.stringify(settings) };
+    const job = { ...jobSpec('steppe-ingress'), Namespace: 'steppe-ingress', Meta };
+    const script = {
+      'GET /v1/jobs': [job],
+      'GET /v1/job/steppe-ingress': job,
+      'GET /v1/job/steppe-ingress/allocations': [{ NodeID: 'n', DesiredStatus: 'run' }],
+      'GET /v1/nodes': [{ ID: 'n', Name: 'n', Status: 'ready' }],
+      'GET /v1/node/n': { ID: 'n', Attributes: { 'driver.node.isolation': modes } },
+    };
+    const { out, code } = await check([`-from=${from}`], { script });
+    expect([code, out.match(/upgrade -jobs|ingress enable -node/g) ?? []]).toEqual([0, steps]);
+  },
+);
 
 test('a node that is too old fails the check', async () => {
   const script = { 'GET /v1/nodes': [{ ID: 'n', Name: 'elm', Status: 'initializing', Version: '2+steppe.0.5.0' }] };

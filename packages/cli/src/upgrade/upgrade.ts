@@ -68,7 +68,7 @@ export const createUpgrade = (
   defineCommand({
     flags: FLAGS,
     takes: '',
-    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. If the whole region then has this version, and a management token is at hand, it renews the ingress, the watcher, the job of the backups and the file servers of apps. Exit code 1 if an agent older than 0.6.0 runs, if running work would fail, or if the new version would not start, or has not.',
+    help: 'After an installation, restarts the agents that `init` or `join` has set up on this machine with the new version. A server waits until the quorum can spare it. Returns when the agents are healthy, and their region sees them. Tasks keep running if a client is back within 5 minutes. It warns if a client returns too late. Needs no token. If the whole region then has this version, and a management token is at hand, it renews an unsafe ingress, the watcher, the job of the backups and the file servers of apps. Exit code 1 if an agent older than 0.6.0 runs, if running work would fail, or if the new version would not start, or has not.',
     hasOwnAdvice: true,
     run: async ({ flags, io }) => {
       checkFlags(flags);

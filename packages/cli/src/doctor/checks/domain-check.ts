@@ -3,7 +3,7 @@ import {
   certificateProblem,
   leavesOutDomains,
   ORDER_IS_WAITING,
-  reorderCommand,
+  REORDER_COMMAND,
   shareProblem,
   type DomainFacts,
 } from '@steppe/apps/internal';
@@ -13,30 +13,25 @@ import { given, type Check, type Outcome } from './check.js';
 
 const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
-function judgeIngress({
-  Namespaces: [namespace],
-  Address,
-  HasController,
-  hasUnsafeController,
-}: DomainFacts): readonly Outcome[] {
+const HAZARDS = {
+  'no-controller':
+    'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain',
+  'old-controller':
+    'Its controller is outdated, so any namespace that it serves can end it with a tag, and then answer for all domains',
+  'old-image': 'It has the default image of an earlier release, which can have known security holes',
+};
+
+function judgeIngress({ Namespaces: [namespace], Address, HasController, ...facts }: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
   const subject = 'ingress';
   if (Address === '') {
     const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
   }
-  if (HasController && hasUnsafeController !== true) return [];
-  const cause = HasController
-    ? 'Its controller is outdated, so any namespace that it serves can end it with a tag, and then answer for all domains'
-    : 'It has no controller, so it can send requests to unhealthy instances, and any job can take a domain';
-  return [
-    {
-      severity: 'warning',
-      subject,
-      cause,
-      remedy: `Run \`${enable(namespace)}\`, which restarts it, and keeps its settings and certificates.`,
-    },
-  ];
+  const hazard = HasController ? facts.hazard : 'no-controller';
+  if (hazard === undefined) return [];
+  const remedy = `Run \`${enable(namespace)}${hazard === 'old-image' ? ' -update' : ''}\`, which restarts it, and keeps its settings and certificates.`;
+  return [{ severity: 'warning', subject, cause: HAZARDS[hazard], remedy }];
 }
 
 const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
@@ -89,7 +84,7 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
     }
     const cause =
       error === undefined ? `It ${problem}. The ingress may still be asking for one` : `It ${problem}: ${error}`;
-    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${reorderCommand(ingress)}\`${HasController ? ', up to four times an hour' : ''}.`;
+    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${HasController ? REORDER_COMMAND : enable(Namespace)}\`, up to four times an hour.`;
     return [{ severity, subject, cause, remedy }];
   };
   return given(facts.validity, judge, subject);
