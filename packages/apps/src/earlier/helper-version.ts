@@ -37,25 +37,32 @@ export const hasFaultyHelper = ({ Meta, TaskGroups }: JobInput): boolean =>
 /** The entry point of a helper in a bundle, or in a checkout. */
 const ENTRY_POINT = /(?<=(?:^local|\$\{NOMAD_TASK_DIR\})\/helper\/)[\w@./-]{1,200}/g;
 
-/** A release that copies a version, with another helper. All else stays as the servers have checked it. */
-export function withHelper(action: ReleaseAction, { source, module }: ShippedProgram): ReleaseAction {
-  const replaced = <T>(value: T): T =>
-    JSON.parse(JSON.stringify(value), (key, each: unknown) => {
-      if (key === 'module' || key === 'NODE_OPTIONS') return String(each).replace(ENTRY_POINT, module);
-      if (!isObject(each)) return each;
-      if (each['destination'] === HELPER_DIRECTORY) return { ...each, source };
-      return [HELPER_DIRECTORY, `${HELPER_DIRECTORY}/`].some((path) => path === each['RelativeDest'])
-        ? { ...each, GetterSource: source }
-        : each;
-    });
-  const { Meta, TaskGroups = null } = action.job;
-  const job = {
-    ...action.job,
-    Meta: { ...Meta, [APP_META.helper]: `${HELPER_VERSION}` },
-    TaskGroups: replaced(TaskGroups),
-  };
-  return { ...action, job, spec: replaced(action.spec) };
+function replaceHelper<T>(value: T, { source, module }: ShippedProgram): T {
+  return JSON.parse(JSON.stringify(value), (key, each: unknown) => {
+    if (key === 'module' || key === 'NODE_OPTIONS') return String(each).replace(ENTRY_POINT, module);
+    if (!isObject(each)) return each;
+    if (each['destination'] === HELPER_DIRECTORY) return { ...each, source };
+    return [HELPER_DIRECTORY, `${HELPER_DIRECTORY}/`].some((path) => path === each['RelativeDest'])
+      ? { ...each, GetterSource: source }
+      : each;
+  });
 }
+
+const jobWithHelper = <J extends JobInput>(job: J, helper: ShippedProgram): J => ({
+  ...job,
+  Meta: { ...job.Meta, [APP_META.helper]: `${HELPER_VERSION}` },
+  TaskGroups: replaceHelper(job.TaskGroups ?? null, helper),
+});
+
+/** A release that copies a version, with another helper. All else stays as the servers have checked it. */
+export const withHelper = (action: ReleaseAction, helper: ShippedProgram): ReleaseAction => ({
+  ...action,
+  job: jobWithHelper(action.job, helper),
+  spec: replaceHelper(action.spec, helper),
+});
+
+/** For comparing releases, because another helper alone is no change that a user has made. */
+export const withoutHelper = (job: Job): Job => jobWithHelper(job, { source: '', module: '' });
 
 export const judgeHelper = (job: Job): readonly string[] =>
   hasFaultyHelper(job) ? [`${FAULTY_HELPER}. \`steppe deploy\` or \`steppe upgrade -jobs\` replaces that`] : [];

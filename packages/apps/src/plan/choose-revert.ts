@@ -1,5 +1,6 @@
 import type { AppRelease, Job } from '@steppe/api';
 import { changedValues } from '@steppe/domain/apps/internal';
+import { withoutHelper } from '../earlier/helper-version.js';
 import { appError } from '../errors.js';
 import { withValues } from '../jobs/service-job.js';
 import { releaseAt, type DeployedApp } from '../record/app-state.js';
@@ -79,7 +80,7 @@ function lastGoodRelease(app: DeployedApp, keepsValues: boolean): number | undef
   const releases = record.Releases;
   const unwanted = new Set<number>();
   const exclude = (model: Job, ignoresValues: boolean): void => {
-    const compared = (each: Job): Job => (ignoresValues ? withoutValues(each) : each);
+    const compared = (each: Job): Job => withoutHelper(ignoresValues ? withoutValues(each) : each);
     for (const each of [model, ...versions]) {
       const release = releaseAt(record, each.Version);
       if (release !== undefined && isSameReleaseJob(compared(each), compared(model)))

@@ -9,6 +9,8 @@ const ROUTED = {
   Services: [{ Name: 'web', Provider: 'nomad', PortLabel: 'http', Tags: ['traefik.enable=true'] }],
 };
 const CI = { policies: ['deploy-team-web-3'] };
+const WORD = { Env: { WORD: '${secret.db.word}' } };
+const [FAILS, MAY_FAIL] = [['obstacle: A task does not start'], ['note: A task does not start']];
 const SERVED = { served: ['team'] };
 const UNFILTERED = { ...SERVED, unfiltered: new Set(['team/web']) };
 const task = (fields: object) => ({ Tasks: [{ Name: 't', Driver: 'exec', ...fields }] });
@@ -29,10 +31,18 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
   [{ ...ROUTED, Meta: { steppe_private_ports: '' } }, UNFILTERED, []],
   [task(args('${password}')), {}, ['obstacle: A task does not start']],
   [task({ Env: { WORD: '${secret.db.word}' } }), {}, ['obstacle: A task does not start']],
-  [task({ Env: { WORD: '${secret.db.word}' }, Secrets: [{ Name: 'db' }] }), {}, []],
-  [{ Meta: { word: '${secret.db.word}' } }, {}, ['obstacle: A task does not start']],
-  [task(args('${DATABASE_URL}')), {}, ['note: The config of a task refers']],
-  [task(args('${NOMAD_PORT_http}', '${meta.rack}', '${HOME}', '-c', '${i}')), {}, []],
+  [task({ ...WORD, Secrets: [{ Name: 'db' }] }), {}, MAY_FAIL],
+  [task({ ...WORD, Secrets: [{ Name: 'db', Config: { error_on_missing_key: true } }] }), {}, []],
+  [{ Meta: { word: '${secret.db.word}' }, ...task({}) }, {}, FAILS],
+  [task(args('${DATABASE_URL}')), {}, MAY_FAIL],
+  [task({ ...args('${level}'), ...template('A=1') }), {}, MAY_FAIL],
+  [task(args('${meta.rack}')), { nodes: [{}] }, FAILS],
+  [task(args('${attr.os}')), { nodes: [{}, { os: 'linux' }] }, MAY_FAIL],
+  [task(args('${meta.rack}', '${NOMAD_ALLOC_ID}', '${HOME}', '-c', '${i}')), { nodes: [{ 'meta.rack': 'a' }] }, []],
+  [task(args('${NOMAD_PORT_admin}')), {}, FAILS],
+  [task(args('${NOMAD_META_flag}')), {}, FAILS],
+  [{ ...ROUTED, ...task(args('${NOMAD_HOST_PORT_http}')) }, {}, []],
+  [{ Job: { ParameterizedJob: { MetaOptional: ['flag'] } }, ...task(args('${NOMAD_META_FLAG}')) }, {}, []],
   [task({ ...args('${password}'), ...template('password=1 # a comment') }), {}, []],
   [task({ Artifacts: [{ GetterSource: 'http://example.com/a' }] }), {}, ['note: A download over']],
   [task(template('A=1#a comment')), {}, ['note: In a template']],

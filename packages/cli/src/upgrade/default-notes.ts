@@ -1,5 +1,4 @@
 // The notes about what safe defaults affect, beyond the settings of an agent.
-import { unresolvedInConfig, unresolvedInText } from '@steppe/agent-core/internal';
 import { policyName } from '@steppe/apps/internal';
 import { JOB_WIRE, type Job, type Task } from '@steppe/domain';
 import {
@@ -14,6 +13,7 @@ import { describeDefault } from '../defaults/safe-default.js';
 import { concernsJob, TASK_DEFAULTS } from '../defaults/task-defaults.js';
 import type { JobNote, Machine, Note } from './note.js';
 import type { RegionFacts } from './region-facts.js';
+import { hasReference } from './unresolved-references.js';
 
 type Test = (job: Job, region: RegionFacts) => boolean;
 
@@ -38,26 +38,6 @@ const ofTasks =
   ({ taskGroups }) =>
     taskGroups.some(({ tasks }) => tasks.some(test));
 
-/** Takes for granted all that only a node knows. @param inherited - matches the names that the agent's variables may have */
-function hasUnresolved({ config, env, secrets, templates }: Task, inherited: RegExp): boolean {
-  const resolve = (name: string): string | undefined => {
-    const [scope, block] = name.split('.');
-    if (scope === 'secret') return secrets.some((each) => each.name === block) ? '' : undefined;
-    const isOfNode = /^(?:NOMAD_|VAULT_|(?:attr|node|meta|env)\.)/.test(name) || inherited.test(name);
-    return isOfNode || name in env || templates.some((each) => each.env) ? '' : undefined;
-  };
-  const found = [
-    unresolvedInConfig(config, resolve),
-    ...Object.values(env).map((text) => unresolvedInText(text, resolve)),
-  ];
-  return found.some((each) => each !== undefined);
-}
-
-const hasSecretInMeta = (job: Job): boolean =>
-  [job, ...job.taskGroups, ...job.taskGroups.flatMap(({ tasks }) => tasks)]
-    .flatMap(({ meta }) => Object.values(meta))
-    .some((text) => unresolvedInText(text, () => undefined) !== undefined);
-
 const BAN =
   'Its namespace bans the network mode "host", which a group without a network block uses. Add network { mode = "bridge" } and remove network_mode, or lift the ban.';
 const isTemplate = ({ periodic, parameterized }: Job): boolean => (periodic ?? parameterized) !== undefined;
@@ -68,7 +48,6 @@ const evadesBan: Test = (job, { namespaces }) =>
   ).length > 0;
 
 const SHARED = /reader-only|multi-node-multi-writer/;
-const UPPER_CASE = /^[A-Z][A-Z\d_]*$/;
 
 export const DEFAULT_NOTES: readonly JobNote[] = [
   obstacle((job, region) => isTemplate(job) && evadesBan(job, region), `${BAN} The job would no longer be launched.`),
@@ -84,12 +63,12 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     `It has private ports on a node that cannot close them, where it can no longer be placed. Run that agent as root, with nft and ip; or ${OPENING}.`,
   ),
   obstacle(
-    (job, region) => hasSecretInMeta(job) || ofTasks((task) => hasUnresolved(task, UPPER_CASE))(job, region),
-    'A task does not start while a reference such as ${name} or ${secret.NAME.KEY} has no value. Define it; or, if that text is meant, write $$${name} in config.',
+    (job, region) => hasReference(job, region, 'missing'),
+    'A task does not start while a reference such as ${meta.rack} or ${secret.NAME.KEY} has no value, and this job has one. Define it or remove it; for that text itself, write $$${name} in config.',
   ),
   note(
-    ofTasks((task) => hasUnresolved(task, /^(?:PATH|HOME)$/) && !hasUnresolved(task, UPPER_CASE)),
-    'The config of a task refers to a variable of the agent. The task does not start unless the node lists that in client { options { "env.allowlist" = "PATH,HOME,LANG,NAME" } }.',
+    (job, region) => hasReference(job, region, 'unknown'),
+    "A task does not start while a reference has no value. Make sure that its secrets have all keys that it names, and that its templates, its node or that node's env.allowlist give it all other names in its config.",
   ),
   // A node of 0.6.0 does not show whether it has chosen a setting, so only the check on its machine can stop the upgrade.
   ...TASK_DEFAULTS.map((each) =>

@@ -7,7 +7,7 @@ import { mapLimit } from '@steppe/runtime/internal';
 
 /** What the notes about jobs know of their region, as far as the token may read it. */
 export interface RegionFacts {
-  /** The attributes of the nodes that are not down; `undefined` if the token may not read them. */
+  /** The attributes of the nodes that are not down, and their metadata as `meta.KEY`; `undefined` if the token may not read them. */
   readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
   readonly jobs: readonly Pick<JobListStub, 'ID' | 'Namespace'>[];
   /** The names of the ACL policies. */
@@ -26,6 +26,9 @@ export const PARALLEL_REQUESTS = 8;
 const LASTING = /does not run|is not installed|lacks the fingerprinter/;
 
 const ifReadable = <T>(reply: Promise<T>): Promise<T | undefined> => unlessDenied(unlessMissing(reply));
+
+const prefixed = (meta: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
+  Object.fromEntries(Object.entries(meta).map(([key, value]) => [`meta.${key}`, value]));
 
 export async function readRegionFacts(
   client: ApiClient,
@@ -51,7 +54,7 @@ export async function readRegionFacts(
   return {
     jobs,
     policies: policies?.map(({ Name }) => Name) ?? [],
-    nodes: stubs && nodes.map(({ Attributes }) => Attributes ?? {}),
+    nodes: stubs && nodes.map(({ Attributes, Meta }) => ({ ...Attributes, ...prefixed(Meta ?? {}) })),
     namespaces: namespaces.map((each) => NAMESPACE_WIRE.decode(each, 'Namespace')),
     served: ingress?.Namespaces ?? [],
     ingressLacksSandbox: (proxies ?? []).some(

@@ -8,7 +8,11 @@ import { taskEnvironment } from './task-environment.js';
 
 const environment = (
   task: Partial<Task> = {},
-  { groupAddress = '', ...options }: ExampleOptions & { readonly groupAddress?: string } = {},
+  {
+    groupAddress = '',
+    metaOptional = [],
+    ...options
+  }: ExampleOptions & { groupAddress?: string; metaOptional?: string[] } = {},
   token?: string,
 ) => {
   const { allocation, job } = exampleAlloc({ ...options, tasks: [exampleTask('main', task)] });
@@ -17,7 +21,7 @@ const environment = (
   if (group === undefined || canonical === undefined) throw new Error('the example has no task');
   return taskEnvironment({
     allocation,
-    job,
+    job: { ...job, parameterized: { payload: 'optional', metaRequired: [], metaOptional } },
     group,
     task: canonical,
     node: EXAMPLE_NODE,
@@ -220,6 +224,14 @@ test('references find labels and meta keys as written, and under the name of the
 test('labels that differ only in a hyphen stay apart in env', () => {
   const { env } = environment({ env: { BOTH: '${NOMAD_PORT_a_b} ${NOMAD_PORT_a-b}' } }, withPorts('a_b', 'a-b'));
   expect(env['BOTH']).toBe('9000 9001');
+});
+
+test('an optional key that a dispatch has not given is empty', () => {
+  const task = { meta: { given: 'yes' }, config: { args: ['${NOMAD_META_given}', '--flag=${NOMAD_META_flag}'] } };
+  expect(environment(task, { metaOptional: ['given', 'flag'] })).toMatchObject({
+    env: { NOMAD_META_FLAG: '' },
+    config: { args: ['yes', '--flag='] },
+  });
 });
 
 test('keys of meta are interpolated', () => {

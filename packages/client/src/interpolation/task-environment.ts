@@ -48,9 +48,10 @@ export function taskEnvironment(input: TaskEnvironmentInput): TaskEnvironment {
   const { job, group, task, directories, tokens, host, added = {}, references } = input;
   const budget = new InterpolationBudget();
   const builtIn = { ...allocVariables(input, task.name), ...taskVariables(input) };
+  const optional = Object.fromEntries(job.parameterized?.metaOptional.map((key) => [key, '']) ?? []);
   const written = {
     ...builtIn,
-    ...metaVariables({ ...job.meta, ...group.meta, ...task.meta }, input, {
+    ...metaVariables({ ...optional, ...job.meta, ...group.meta, ...task.meta }, input, {
       builtIn: { ...builtIn, ...tokens },
       budget,
     }),

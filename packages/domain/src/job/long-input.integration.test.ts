@@ -12,7 +12,7 @@ test('reports many unknown arguments in linear time', () => {
   expect(errors[0]?.message).toContain('Unsupported argument');
 });
 
-test('finds no launch for expressions that match only the hour that DST skips', () => {
+test('finds the launch of many expressions that match only the hour that DST skips', () => {
   const spellings = Array.from({ length: 64 }, (_, bits) =>
     'sunday#2'.replace(/[a-z]/g, (letter, at: number) => ((bits >> at) & 1 ? letter.toUpperCase() : letter)),
   );
@@ -20,7 +20,7 @@ test('finds no launch for expressions that match only the hour that DST skips', 
   const nextIn = (TimeZone: string): number | undefined =>
     nextLaunch(PERIODIC_WIRE.decode({ Enabled: true, Specs, TimeZone }, 'Periodic'), Date.UTC(2026, 0));
   expect(inBoundedTime(() => nextIn('UTC'), 10_000)).toBe(Date.UTC(2026, 2, 8, 2));
-  expect(inBoundedTime(() => nextIn('America/New_York'), 10_000)).toBeUndefined();
+  expect(inBoundedTime(() => nextIn('America/New_York'), 10_000)).toBe(Date.UTC(2026, 2, 8, 7));
 });
 
 test.each(['a.', ' ', '${', '{{', '9'])('checks texts without a limit that repeat "%s" in linear time', (unit) => {

@@ -10,7 +10,7 @@ const CREDENTIAL =
 
 /** Where common tools keep their passwords and tokens. */
 const CREDENTIAL_FILE =
-  /(?:^|\/)(?:[._]netrc|\.git-credentials|\.yarnrc|\.pgpass|\.pypirc|\.my\.cnf|\.vault-token|\.dev\.vars|\.sentryclirc|\.aws\/credentials|\.docker\/config\.json|\.kube\/config|\.ssh\/id_\w+)$/;
+  /(?:^|\/)(?:[._]netrc|\.git-credentials|\.yarnrc|\.pgpass|\.pypirc|\.my\.cnf|\.vault-token|\.dev\.vars|\.sentryclirc|management\.token|terraform\.tfstate(?:\.backup)?|\.aws\/credentials|\.docker\/config\.json|\.kube\/config|\.ssh\/id_\w+)$/;
 
 export const holdsCredentials = (entry: TreeEntry): boolean =>
   entry.type === 'file' &&

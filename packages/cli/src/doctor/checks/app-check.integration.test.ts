@@ -46,6 +46,8 @@ test.each([
   // The copy is not vouched for by the management token.
   expect((await shop.record()).Releases[0]?.Builder).toBeUndefined();
   expect((await shop.succeed('upgrade -jobs')).changes).toEqual([]);
+  // The renewal is no release that a user would want to take back.
+  expect((await shop.run('app revert')).out).not.toContain(`to version ${shop.job().Version - 1}`);
   await shop.succeed(`app revert ${Version}`);
   expect(await judge(shop)).toEqual([]);
 });
