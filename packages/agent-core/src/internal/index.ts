@@ -47,6 +47,7 @@ export {
   uninstallNode,
   type IsolationGap,
   decodeAllocRecord,
+  DEFAULT_ALLOWED,
   unresolvedInConfig,
   unresolvedInText,
 } from '@steppe/client/internal';

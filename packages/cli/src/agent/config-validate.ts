@@ -43,7 +43,7 @@ export const configValidate = createConfigValidate('steppe');
 
 function describeStricterDefaults(loaded: LoadedConfig): string {
   const rules = [...AGENT_DEFAULTS, ...TASK_DEFAULTS].filter((each) => isUnchosen(each, loaded));
-  const items = rules.map((each) => `  * ${describeDefault(each)}\n`).join('');
+  const items = [...new Set(rules.map(describeDefault))].map((text) => `  * ${text}\n`).join('');
   return items && `NOTE: These defaults are stricter than Nomad's:\n${items}`;
 }
 

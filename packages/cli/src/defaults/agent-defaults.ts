@@ -1,4 +1,4 @@
-import { isEmbedded, staysAlone } from '@steppe/agent-core/internal';
+import { DEFAULT_ALLOWED, isEmbedded, staysAlone } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import { isLocalPeer } from '@steppe/runtime/internal';
 import type { SafeDefault } from './safe-default.js';
@@ -6,18 +6,25 @@ import type { SafeDefault } from './safe-default.js';
 /** A default whose effect depends on the agent's configuration, or on what no job shows. */
 export interface AgentDefault extends SafeDefault {
   /** Whether running work can fail as soon as the agent has the rule. */
-  readonly isAbrupt?: boolean;
+  readonly isAbrupt?: true | 'with other regions';
 }
 
 const isClient = ({ client }: AgentConfig): boolean => client.enabled;
 
+export const INHERITANCE: SafeDefault = {
+  rule: "Of the agent's variables, tasks inherit only those that programs need to run",
+  line: `client { options { "env.allowlist" = "${[...DEFAULT_ALLOWED, 'NAME'].join()}" } }`,
+  setting: 'client.options.env.allowlist',
+  matters: isClient,
+};
+
 export const AGENT_DEFAULTS: readonly AgentDefault[] = [
   {
-    rule: 'A server without server.encrypt gossips with nobody, not even with other regions',
+    rule: 'A server gossips with other servers and regions only if all have the same server.encrypt',
     line: 'insecure = true',
     setting: 'insecure',
     matters: (config) => staysAlone(config) && isEmbedded(config),
-    isAbrupt: true,
+    isAbrupt: 'with other regions',
   },
   {
     rule: 'The certificate of a client agent must name client.REGION.nomad',
@@ -54,12 +61,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     matters: ({ dns }) => dns.enabled && dns.namespaces.length > 1,
     isAbrupt: true,
   },
-  {
-    rule: "Of the agent's variables, tasks inherit only PATH, HOME, JAVA_HOME, and those of the locale, proxies and CAs",
-    line: 'client { options { "env.allowlist" = "PATH,HOME,LANG,NAME" } }',
-    setting: 'client.options.env.allowlist',
-    matters: isClient,
-  },
+  INHERITANCE,
   {
     rule: 'Sandboxed tasks cannot use user namespaces, io_uring or 32-bit programs, so Chromium needs --no-sandbox',
     line: 'plugin "exec" { config { seccomp = "default" } }',

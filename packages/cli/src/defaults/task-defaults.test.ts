@@ -16,6 +16,8 @@ test.each<[string, object, string?]>([
   ['docker', { Config: { pids_limit: 4097 } }, 'pids_limit'],
   ['docker', { Config: { load: 'image.tar' } }, 'shared_images'],
   ['podman', { Config: { image: 'localhost/built' } }, 'shared_images'],
+  ['exec', { Config: { args: ['${DATABASE_URL}'] } }, 'env.allowlist'],
+  ['exec', { Config: { args: ['${HOME}', '${A}', '${NOMAD_DC}'] }, Env: { A: '' } }],
   ['exec', download('git::git@example.com:shop.git'), 'credential_hosts'],
   ['exec', download('s3::https://s3.example.com/bucket/a'), 'credential_hosts'],
   ['exec', download('git@example.com:shop.git', { sshkey: 'own' })],

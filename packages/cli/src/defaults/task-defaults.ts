@@ -1,5 +1,7 @@
+import { DEFAULT_ALLOWED, unresolvedInConfig } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { Job, Task } from '@steppe/domain';
+import { INHERITANCE } from './agent-defaults.js';
 import type { SafeDefault } from './safe-default.js';
 
 /** A default of nodes that can make tasks fail at their next start. */
@@ -74,8 +76,17 @@ const needsLogin = ({ source, options }: Task['artifacts'][number]): boolean =>
   /^(?:git::)?(?:ssh:|\w+@)|^s3:/.test(source) &&
   !['sshkey', 'aws_access_key_id'].some((key) => key in options || source.includes(`${key}=`));
 
+/** Whether the driver settings refer to a name in capitals that only the agent's environment can have. */
+function inheritsVariable({ config, env, templates }: Task): boolean {
+  const isOfAgent = (name: string): boolean =>
+    /^(?!NOMAD_|VAULT_)[A-Z][A-Z\d_]*$/.test(name) && !(name in env) && !DEFAULT_ALLOWED.has(name);
+  const reference = unresolvedInConfig(config, (name) => (isOfAgent(name) ? undefined : ''));
+  return reference !== undefined && !templates.some((each) => each.env);
+}
+
 export const TASK_DEFAULTS: readonly TaskDefault[] = [
   { ...SANDBOX, matters: (config) => isClient(config) && !config.plugin.some(isRawExec) },
+  { ...INHERITANCE, concerns: inheritsVariable, lacking: ['nomad.env_allowlist', /false/] },
   ...['docker', 'podman'].flatMap(ofEngine),
   {
     rule: "Downloads get none of the agent's SSH keys, AWS keys, git credentials and default login of .netrc",

@@ -1,5 +1,6 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { JOB_WIRE, type Job } from '@steppe/domain';
 import { mapLimit } from '@steppe/runtime/internal';
 import { readVersions, type AgentVersion } from '../shared/region-versions.js';
 import type { JobNote } from './note.js';
@@ -9,21 +10,31 @@ import { PARALLEL_REQUESTS, readRegionFacts } from './region-facts.js';
 export interface JobsCheck {
   /** The jobs that each note concerns. */
   readonly concerned: ReadonlyMap<JobNote, readonly string[]>;
+  /** The periodic and parameterized jobs. */
+  readonly launched: readonly Job[];
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
   readonly versions: readonly AgentVersion[];
 }
 
-/** Tests the jobs of all namespaces, except stopped ones and the children of others. */
-export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promise<JobsCheck> {
+/**
+ * Tests the jobs of all namespaces, except stopped ones and the children of others.
+ * @param ownNodes - the names of the nodes whose configurations the caller checks
+ */
+export async function checkJobs(
+  client: ApiClient,
+  ownNodes: readonly string[] = [],
+  signal?: AbortSignal,
+): Promise<JobsCheck> {
   const options = signal && { signal };
   const versions = await readVersions(client, signal);
   const stubs = (await client.get('/v1/jobs', { namespace: '*' }, options)).filter(
     ({ Stop, ParentID }) => !Stop && !ParentID,
   );
   const concerned = new Map<JobNote, string[]>(JOB_NOTES.map((note) => [note, []]));
-  const region = await readRegionFacts(client, stubs, options);
+  const region = { ...(await readRegionFacts(client, options)), jobs: stubs, ownNodes };
+  const launched: Job[] = [];
   let denied = 0;
   await mapLimit(stubs, PARALLEL_REQUESTS, async ({ ID: id, Namespace: namespace }) => {
     const job = await unlessMissing(client.get('/v1/job/{id}', { id, namespace }, options)).catch((error: unknown) => {
@@ -31,10 +42,11 @@ export async function checkJobs(client: ApiClient, signal?: AbortSignal): Promis
       denied += 1;
       return undefined;
     });
+    if (job?.Periodic || job?.ParameterizedJob) launched.push(JOB_WIRE.decode(job, 'Job'));
     for (const [note, names] of concerned)
       if (job !== undefined && note.applies(job, region)) names.push(`${namespace}/${id}`);
   });
-  return { concerned, checked: stubs.length - denied, denied, versions };
+  return { concerned, launched, checked: stubs.length - denied, denied, versions };
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;

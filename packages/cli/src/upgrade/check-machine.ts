@@ -1,10 +1,11 @@
-import { findUndecodableTlsFiles, lacksClusterKey, NO_CLUSTER_KEY } from '@steppe/agent-core/internal';
+import { findUndecodableTlsFiles, lacksClusterKey, NO_CLUSTER_KEY, staysAlone } from '@steppe/agent-core/internal';
+import { createClient } from '@steppe/api/node';
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
 import { dirname, resolve } from 'node:path';
 import { isFromSetup, roleOf, SYSTEM_DIRECTORY, type Installation } from '../doctor/facts/installations.js';
-import { askLocalVersion } from '../doctor/facts/local-agent.js';
+import { askLocalVersion, localConnection } from '../doctor/facts/local-agent.js';
 
 /** What the new version makes of an agent's configuration and extensions. */
 export interface AgentCheck {
@@ -12,6 +13,8 @@ export interface AgentCheck {
   /** `undefined` if it cannot be loaded. */
   readonly loaded: LoadedConfig | undefined;
   readonly runningVersion: string | undefined;
+  /** Whether its server knows those of other regions. */
+  readonly hasOtherRegions?: boolean;
   /** Why the new version would not start. */
   readonly problems: readonly string[];
   /** Names of extensions that have a reserved prefix. */
@@ -28,7 +31,12 @@ export async function checkAgent({ paths, loaded }: Installation, host: SetupHos
   const runningVersion = await withDeadline({ clock: host.clock, timeoutMs: ASK_TIMEOUT_MS }, (signal) =>
     askLocalVersion(paths, config, signal),
   );
-  const found = { subject, loaded: loaded.value, runningVersion };
+  const regions = await withDeadline({ clock: host.clock, timeoutMs: ASK_TIMEOUT_MS }, async (signal) =>
+    staysAlone(config)
+      ? createClient({ ...localConnection(config), retries: 0 }, {}).get('/v1/regions', {}, { signal })
+      : [],
+  ).catch(() => []);
+  const found = { subject, loaded: loaded.value, runningVersion, hasOtherRegions: regions.length > 1 };
   const problems = [...findUndecodableTlsFiles(config), ...(lacksClusterKey(config) ? [NO_CLUSTER_KEY] : [])];
   if (problems.length > 0) return { ...found, problems, warnings: [] };
   if (config.extension.length === 0) return { ...found, problems: [], warnings: [] };

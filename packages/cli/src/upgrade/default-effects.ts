@@ -19,23 +19,28 @@ export interface DefaultEffects {
 
 const CHOICE = 'Write the setting with any value, also the default, to go on.';
 
-export function findDefaultEffects(loaded: LoadedConfig): DefaultEffects {
+/** @param launched - the region's periodic and parameterized jobs, whose next run any node may get */
+export function findDefaultEffects(
+  loaded: LoadedConfig,
+  hasOtherRegions: boolean,
+  launched: readonly Job[],
+): DefaultEffects {
   const unchosen = AGENT_DEFAULTS.filter((each) => isUnchosen(each, loaded));
-  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt === true);
+  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt === true || (isAbrupt !== undefined && hasOtherRegions));
   return {
-    obstacles: [...abrupt.map((each) => `${describeDefault(each)}. ${CHOICE}`), ...findFailingTasks(loaded)],
+    obstacles: [...abrupt.map((each) => `${describeDefault(each)}. ${CHOICE}`), ...findFailingTasks(loaded, launched)],
     changes: unchosen.filter((each) => !abrupt.includes(each)).map(describeDefault),
   };
 }
 
-function findFailingTasks(loaded: LoadedConfig): readonly string[] {
+function findFailingTasks(loaded: LoadedConfig, launched: readonly Job[]): readonly string[] {
   const unchosen = TASK_DEFAULTS.filter((each) => isUnchosen(each, loaded));
   try {
-    const jobs = unchosen.length === 0 ? [] : readRunningJobs(loaded.config);
+    const jobs = unchosen.length === 0 ? [] : [...readRunningJobs(loaded.config), ...launched];
     return unchosen.flatMap((each) => {
       const names = new Set(jobs.filter((job) => concernsJob(each, job)).map((job) => `${job.namespace}/${job.id}`));
       if (names.size === 0) return [];
-      return `Tasks of ${[...names].toSorted().join(', ')} can fail at their next start. ${describeDefault(each)}. ${CHOICE}`;
+      return `Tasks of ${[...names].toSorted().join(', ')} can fail at their next start, which for a thread is the upgrade itself. ${describeDefault(each)}. ${CHOICE}`;
     });
   } catch (error) {
     return [`Its tasks cannot be checked: ${errorMessage(error)}`];

@@ -55,6 +55,7 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
   const job = { ID: 'web', Namespace: 'team', ...group.Job, TaskGroups: [{ Name: 'g', ...group }] } as unknown as Job;
   const region = {
     jobs: [],
+    ownNodes: [],
     policies: [],
     nodes: [],
     namespaces: [],

@@ -73,9 +73,12 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
   // A node of 0.6.0 does not show whether it has chosen a setting, so only the check on its machine can stop the upgrade.
   ...TASK_DEFAULTS.map((each) =>
     note(
-      (job, { nodes }) =>
-        concernsJob(each, job) && nodes?.some((node) => each.lacking[1].test(node[each.lacking[0]] ?? '')) !== false,
-      `A task can fail at its next start, unless the configuration of its node has this setting. ${describeDefault(each)}`,
+      (job, { nodes, ownNodes }) =>
+        concernsJob(each, job) &&
+        nodes
+          ?.filter((node) => !ownNodes.includes(node['node.name'] ?? ''))
+          .some((node) => each.lacking[1].test(node[each.lacking[0]] ?? '')) !== false,
+      `A task can fail at its next start, unless its node has this setting, which the check on that machine tells. ${describeDefault(each)}`,
     ),
   ),
   note(

@@ -7,8 +7,10 @@ import { mapLimit } from '@steppe/runtime/internal';
 
 /** What the notes about jobs know of their region, as far as the token may read it. */
 export interface RegionFacts {
-  /** The attributes of the nodes that are not down, and their metadata as `meta.KEY`; `undefined` if the token may not read them. */
+  /** The attributes of the nodes that are not down, with `node.name` and `meta.KEY`; `undefined` if the token may not read them. */
   readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
+  /** The names of the nodes whose configurations are checked too. */
+  readonly ownNodes: readonly string[];
   readonly jobs: readonly Pick<JobListStub, 'ID' | 'Namespace'>[];
   /** The names of the ACL policies. */
   readonly policies: readonly string[];
@@ -32,9 +34,8 @@ const prefixed = (meta: Readonly<Record<string, string>>): Readonly<Record<strin
 
 export async function readRegionFacts(
   client: ApiClient,
-  jobs: RegionFacts['jobs'],
   options: RequestOptions | undefined,
-): Promise<RegionFacts> {
+): Promise<Omit<RegionFacts, 'jobs' | 'ownNodes'>> {
   const stubs = await ifReadable(client.get('/v1/nodes', {}, options));
   const ids = (stubs ?? []).flatMap(({ ID, Status }) => (Status === 'down' ? [] : ID));
   const read = await mapLimit(ids, PARALLEL_REQUESTS, (id) => ifReadable(client.get('/v1/node/{id}', { id }, options)));
@@ -52,9 +53,10 @@ export async function readRegionFacts(
   const proxies = await ifReadable(client.get('/v1/job/{id}/allocations', INGRESS_JOB, options));
   const policies = await ifReadable(unlessWithoutAcl(client.get('/v1/acl/policies', {}, options)));
   return {
-    jobs,
     policies: policies?.map(({ Name }) => Name) ?? [],
-    nodes: stubs && nodes.map(({ Attributes, Meta }) => ({ ...Attributes, ...prefixed(Meta ?? {}) })),
+    nodes:
+      stubs &&
+      nodes.map(({ Name, Attributes, Meta }) => ({ 'node.name': Name, ...Attributes, ...prefixed(Meta ?? {}) })),
     namespaces: namespaces.map((each) => NAMESPACE_WIRE.decode(each, 'Namespace')),
     served: ingress?.Namespaces ?? [],
     ingressLacksSandbox: (proxies ?? []).some(

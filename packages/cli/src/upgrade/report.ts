@@ -32,8 +32,13 @@ export interface Items {
 }
 
 /** @param from - overrides the version that the agent runs */
-export function agentItems(agent: AgentCheck, from: string | undefined, { environment }: CliIo): Items {
-  const { subject, loaded, runningVersion, warnings } = agent;
+export function agentItems(
+  agent: AgentCheck,
+  region: JobsCheck | undefined,
+  from: string | undefined,
+  { environment }: CliIo,
+): Items {
+  const { subject, loaded, runningVersion, warnings, hasOtherRegions = false } = agent;
   const earlier = from ?? runningVersion;
   const ofExtensions = warnings.map((warning) => item(subject, warning));
   if (loaded === undefined) return { obstacles: [], notes: ofExtensions };
@@ -42,7 +47,9 @@ export function agentItems(agent: AgentCheck, from: string | undefined, { enviro
     (note) => isDue(note, earlier) && note.applies({ config: loaded.config, environment }),
   ).map(({ version, text }) => since(version)(text));
   const hasDefaults = earlier !== undefined && !isBefore(earlier, SAFE_DEFAULTS);
-  const { obstacles = [], changes = [] } = hasDefaults ? {} : findDefaultEffects(loaded);
+  const { obstacles = [], changes = [] } = hasDefaults
+    ? {}
+    : findDefaultEffects(loaded, hasOtherRegions, region?.launched ?? []);
   // A stopped agent does not tell its version, and a development build does not tell which defaults it has.
   const [certain, possible] = earlier === undefined || earlier.endsWith('-dev') ? [[], obstacles] : [obstacles, []];
   return {

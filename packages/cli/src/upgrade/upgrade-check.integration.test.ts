@@ -167,15 +167,32 @@ test('a record that cannot be read does not pass for checked', async () => {
 });
 
 test.each([
-  [3, '', 1],
-  [3, 'insecure = false', 1],
-  [3, 'insecure = true', 0],
-  [1, '', 1],
-  [1, 'insecure = false', 0],
-])('one of %i servers without a cluster key, with %j, gets the exit code %i', async (count, line, code) => {
-  const config = `${line}\nserver { enabled = true bootstrap_expect = ${count} }`;
-  const result = await check(['-from=0.6.0'], { config });
-  expect([result.code, result.out.includes('insecure = true')]).toEqual([code, code === 1]);
+  [3, '', 1, 1],
+  [3, 'insecure = false', 1, 1],
+  [3, 'insecure = true', 1, 0],
+  [1, '', 1, 0],
+  [1, '', 2, 1],
+  [1, 'insecure = true', 2, 0],
+])(
+  'one of %i servers without a key, with %j and %i regions, gets the exit code %i',
+  async (count, line, regions, code) => {
+    const config = `${line}\nserver { enabled = true bootstrap_expect = ${count} }`;
+    const script = { 'GET /v1/regions': ['a', 'b'].slice(0, regions) };
+    const result = await check(['-from=0.6.0'], { config, script });
+    expect([result.code, result.out.includes('insecure = true')]).toEqual([code, line !== 'insecure = true']);
+  },
+);
+
+test('a periodic job fails the check of a node that could get it, and is named no more once that has the line', async () => {
+  const TaskGroups = [{ Name: 'g', Tasks: [{ Name: 't', Driver: 'node', Config: { run: 'program' } }] }];
+  const jobs = [{ ID: 'nightly', Namespace: 'team', Periodic: { Spec: '@daily' }, TaskGroups }];
+  const node = { ID: 'n', Name: 'own', Status: 'ready', Attributes: { 'driver.node.isolation': 'process' } };
+  const script = { 'GET /v1/nodes': [node], 'GET /v1/node/n': node };
+  const config = `name = "own"\n${CLIENT}`;
+  const out = expect.stringContaining('Tasks of team/nightly can fail');
+  expect(await check(['-from=0.6.0'], { jobs, script, config })).toMatchObject({ code: 1, out });
+  const chosen = `${config}plugin "node" { config { allowed_isolation = ["process"] } }`;
+  expect((await check(['-from=0.6.0'], { jobs, script, config: chosen })).out).not.toContain('nightly');
 });
 
 test.each([

@@ -90,7 +90,7 @@ export const createUpgrade = (
       const tooOld = describeOutdated([...versionsOf(agents), ...(region?.versions ?? [])]);
       if (tooOld !== '') throw new Error(`${tooOld}Nothing was changed.`);
       const outdated = agents.filter(({ runningVersion }) => runningVersion !== context.host.version);
-      const { obstacles, notes } = joinItems(outdated.map((agent) => agentItems(agent, flags.from, io)));
+      const { obstacles, notes } = joinItems(outdated.map((agent) => agentItems(agent, region, flags.from, io)));
       const ofJobs = region === undefined || outdated.length === 0 ? [] : jobItems(region).obstacles;
       const refusal = describeRefusal(agents, [...obstacles, ...ofJobs], context.host);
       if (refusal !== '' && flags.force !== true) throw new Error(`Nothing was changed.\n${refusal.trimEnd()}`);
@@ -143,7 +143,7 @@ async function readOwnRegion(agents: readonly AgentCheck[], context: Context): P
   const region = await withDeadline({ clock: host.clock, timeoutMs: REGION_TIMEOUT_MS }, async (signal) => {
     const source = { flags, io: { environment: io.environment } };
     if (flags.force === true || connectionOf(source).token === '') return undefined;
-    return checkJobs(createCommandClient(source), signal);
+    return checkJobs(createCommandClient(source), [], signal);
   }).catch(() => undefined);
   // The connection may be that of another cluster.
   const names = new Set(agents.map(({ loaded }) => loaded?.config.name));
@@ -159,13 +159,15 @@ function describeRefusal(agents: readonly AgentCheck[], obstacles: readonly stri
 
 async function printCheck(agents: readonly AgentCheck[], context: Context): Promise<number> {
   const { flags, io, host } = context;
-  const jobs = await readJobs(context);
+  const jobs = await readJobs(agents, context);
   const versions = [...versionsOf(agents), ...(typeof jobs === 'string' ? [] : jobs.versions)];
   const tooOld = describeOutdated(versions);
   if (tooOld !== '') throw new Error(`${tooOld}\`steppe upgrade -check\` of that release has the notes for that step.`);
   const running = oldestOf(versions.map(({ version }) => version));
   const from = flags.from ?? running;
-  const ofAgents = agents.map((agent) => agentItems(agent, flags.from, io));
+  const ofAgents = agents.map((agent) =>
+    agentItems(agent, typeof jobs === 'string' ? undefined : jobs, flags.from, io),
+  );
   const ofJobs = typeof jobs === 'string' ? [] : [jobItems(jobs, from)];
   const { obstacles, notes } = joinItems([...ofAgents, ...ofJobs]);
   const refusal = describeRefusal(agents, obstacles, host);
@@ -192,11 +194,16 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
 }
 
 /** @returns the reason, if the jobs cannot be read */
-async function readJobs({ flags, io }: Context): Promise<JobsCheck | string> {
+async function readJobs(agents: readonly AgentCheck[], { flags, io, host }: Context): Promise<JobsCheck | string> {
   const needsToken = 'that needs a token with list-jobs and read-job.';
   try {
     const client = createCommandClient({ flags, io });
-    const jobs = await checkJobs(client);
+    const jobs = await checkJobs(
+      client,
+      agents.flatMap(({ loaded }) =>
+        loaded?.config.client.enabled === true ? loaded.config.name || host.hostName : [],
+      ),
+    );
     // A list of all namespaces is empty, and no error, for a caller who may read none.
     if (jobs.checked === 0 && connectionOf({ flags, io }).token === '')
       await client.get('/v1/jobs', { namespace: 'default' });

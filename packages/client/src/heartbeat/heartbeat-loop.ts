@@ -310,7 +310,7 @@ export class HeartbeatLoop {
     const { name = '', nodePool = '' } = this.#registration ?? {};
     logger.error('error registering: the servers do not admit this node', {
       error,
-      fix: `repeat 'steppe join' with a new token if that has set up this machine; otherwise create a token with 'steppe node intro create -node-name ${name} -node-pool ${nodePool}', and ${introToken.remedy}. Servers with 'client_introduction { enforcement = "warn" }' need no token`,
+      fix: `repeat 'steppe join' with a new token if that has set up this machine; otherwise create a token with 'steppe node intro create -node-name ${name} -node-pool ${nodePool} -t {{.JWT}}', and ${introToken.remedy}. Servers with 'client_introduction { enforcement = "warn" }' need no token`,
     });
   }
 

@@ -59,3 +59,4 @@ export { systemResolver } from '../servers/system-resolver.js';
 export { TASK_EVENTS } from '../task-events.js';
 export { decodeAllocRecord } from '../alloc/stored-alloc-record.js';
 export { unresolvedInConfig, unresolvedInText } from '../interpolation/references.js';
+export { DEFAULT_ALLOWED } from '../interpolation/host-environment.js';

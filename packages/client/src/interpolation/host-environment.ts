@@ -3,7 +3,7 @@ import { isCredentialVariable } from '@steppe/domain/internal';
 import { withoutServiceVariables } from '@steppe/runtime/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 
-const DEFAULT_ALLOWED: ReadonlySet<string> = new Set(
+export const DEFAULT_ALLOWED: ReadonlySet<string> = new Set(
   'PATH HOME LANG LANGUAGE LC_* TZ JAVA_HOME *_PROXY *_proxy SSL_CERT_* NODE_EXTRA_CA_CERTS'.split(' '),
 );
 

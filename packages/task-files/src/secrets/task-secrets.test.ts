@@ -75,7 +75,7 @@ describe('the secret blocks of a task', () => {
     const values: Record<string, string> = { directory: '/' };
     const done = hookWith(() => ({ values })).setUp(end);
     await clock.advance(1_000);
-    expect(events).toEqual(['Waiting for secret "db": it has no key "password" for ${secret.db.password}']);
+    expect(events).toEqual(['Waiting for secret "db": it has no key "password"']);
     values['password'] = 'late';
     await clock.advance(20_000);
     await done;

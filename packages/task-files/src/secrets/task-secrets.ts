@@ -136,7 +136,7 @@ export class TaskSecrets implements TaskHook {
       each.startsWith(prefix) ? each.slice(prefix.length) : [],
     );
     const missing = keys.find((key) => !Object.hasOwn(values, key));
-    if (missing !== undefined) throw new Error(`it has no key "${missing}" for \${${prefix}${missing}}`);
+    if (missing !== undefined) throw new Error(`it has no key "${missing}"`);
   }
 
   /** @throws InvalidCall if the request is too large */
