@@ -345,7 +345,7 @@ const OF_SERVERS: readonly SettingRow[] = [
      preemption_config.batch_scheduler_enabled preemption_config.service_scheduler_enabled`,
     'a new region starts with default_scheduler_config and autopilot',
   ),
-  testedIn('packages/config/src/validate/region-safeguards.test.ts')(
+  testedIn('packages/config/src/validate/safeguards.test.ts')(
     'server.default_scheduler_config.safeguards',
     'hold_csi_volumes keep_mount_flags halt_drains halt_restarts strict_namespaces',
     'the safeguard %s can only be true',

@@ -98,7 +98,7 @@ export class NodeDriver extends ProcessDriver implements TaskDriver {
     const problem = this.#sandbox === undefined ? WITHOUT_CGROUPS : await this.#sandbox.findProblem();
     const modes = this.#options.allowedIsolation.filter((mode) => mode !== 'sandbox' || problem === undefined);
     if (modes.length === 0) {
-      const healthDescription = `${allowingLine('process', this.#options)} would run tasks without the sandbox: ${problem}`;
+      const healthDescription = `no sandbox: ${problem}. To run tasks without one, write ${allowingLine('process', this.#options)}`;
       return { attributes: {}, detected: false, healthy: false, healthDescription };
     }
     return {

@@ -24,19 +24,3 @@ export function taskOptionWarnings({ client: { options, chrootEnv } }: AgentConf
   }
   return warnings.map((warning) => `WARNING: ${warning}`);
 }
-
-/** The key and the message of a setting that tries to turn off a safeguard without a switch. */
-export function safeguardProblem({ client }: AgentConfig): readonly [string, string] | undefined {
-  const isOff = (option: string): boolean => client.options[option] === 'false';
-  const safeguards = [
-    ['hold_host_volumes', !client.holdHostVolumes, 'a host volume always waits for its missing directory'],
-    ['options.secret.restart_on_expiry', isOff('secret.restart_on_expiry'), 'a task never keeps an expired secret'],
-    [
-      'options.secret_programs.check_owner',
-      isOff('secret_programs.check_owner'),
-      "secret programs run as the agent's user",
-    ],
-  ] as const;
-  const [key, , reason] = safeguards.find(([, off]) => off) ?? [];
-  return key && [`client.${key}`, `client.${key} can only be true, because ${reason}; remove it`];
-}

@@ -14,8 +14,8 @@ import { dnsProblem, dnsWarnings } from './dns-block.js';
 import { extensionProblem, pluginWarnings } from './extension-blocks.js';
 import { issuingProblem, issuingWarnings } from './issuing-settings.js';
 import { otlpProblem, otlpWarnings } from './otlp-block.js';
-import { regionSafeguardProblem } from './region-safeguards.js';
-import { safeguardProblem, taskOptionWarnings } from './task-options.js';
+import { safeguardProblem } from './safeguards.js';
+import { taskOptionWarnings } from './task-options.js';
 import { unreadSettingWarnings } from './unread-settings.js';
 import { unusedTlsWarnings } from './unused-tls.js';
 import { vaultConnectionProblem, vaultConnectionWarnings } from './vault-connection.js';
@@ -62,7 +62,6 @@ const RULES: readonly Rule[] = [
   clientKeyProblem,
   extensionProblem,
   safeguardProblem,
-  regionSafeguardProblem,
   issuingProblem,
   ({ server }) => encryptKey(server.encrypt.reveal()),
   ({ server }) => joinedTwice(server),

@@ -21,7 +21,7 @@ test('a node publishes only the modes that work', async () => {
 test('by default, a node that cannot build a sandbox has no driver, and names the line that gives it one', async () => {
   expect(await fingerprint()).toMatchObject({
     detected: false,
-    healthDescription: expect.stringMatching(/allowed_isolation = \["process", "sandbox"\].*cgroups/),
+    healthDescription: expect.stringMatching(/cgroups.*allowed_isolation = \["process", "sandbox"\]/),
   });
 });
 
