@@ -7,8 +7,9 @@ import type { BuiltAgent } from '../kit/built-agent.js';
 import { Cluster } from '../kit/cluster.js';
 import { root } from '../workspace/workspace-dirs.js';
 
-/** Allows short-lived tokens and short cache times. */
-const ACL = 'acl { enabled = true token_min_expiration_ttl = "1s" token_ttl = "1s" policy_ttl = "1s" role_ttl = "1s" }';
+/** Allows short-lived tokens and short cache times. The metrics are read before there is a token. */
+const ACL = `acl { enabled = true token_min_expiration_ttl = "1s" token_ttl = "1s" policy_ttl = "1s" role_ttl = "1s" }
+telemetry { require_acl = false }`;
 /** Nodes learn of servers from their heartbeats, and none goes down during a test. */
 const HEARTBEATS = 'min_heartbeat_ttl = "1s" heartbeat_grace = "5m"';
 const RAW_EXEC = 'plugin "raw_exec" { config { enabled = true } }';

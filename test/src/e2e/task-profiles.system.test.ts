@@ -138,7 +138,7 @@ test('heap and event loop delay are in the stats, alloc status and the metrics',
   expect((await readRuntime(shop))?.HeapUsed).toBeGreaterThan(1e6);
   expect((await server.command('alloc status', shop)).text).toMatch(/Event Loop Delay.*\n[\d.]+ MiB\/\d+ MiB/);
   await eventually(async () => {
-    const { text } = await worker.request('/v1/metrics');
+    const { text } = await worker.request('/v1/metrics', { token: server.token });
     for (const name of ['heap.used', 'event_loop_delay.p99']) expect(text).toContain(`client.allocs.${name}`);
   });
 });

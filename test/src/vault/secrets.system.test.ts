@@ -245,10 +245,10 @@ skipUnless(
     });
 
     test.concurrent('secret blocks have any keys and values, of any engine', async () => {
-      const Secrets = [block('a', 'secret/app'), block('b', 'kv/app'), block('c', 'secret/app', { engine: 'kv_v1' })];
-      const keys = ['a.api-key', 'a.lines', 'a.port', 'a.nested', 'b.password', 'c.port'];
+      const Secrets = [block('a', 'secret/app'), block('b', 'kv/app'), block('c', 'kv/app', { engine: 'kv_v1' })];
+      const keys = ['a.api-key', 'a.lines', 'a.port', 'a.nested', 'b.password', 'c.password'];
       await run('blocks', [], { Secrets, Env: { VALUE: keys.map((key) => `\${secret.${key}}`).join('|') } });
-      expect(await waitForFile('blocks', 'starts')).toBe('k|a\nb|5432|map[a:1 b:[true]]|one|${secret.c.port}\n');
+      expect(await waitForFile('blocks', 'starts')).toBe('k|a\nb|5432|map[a:1 b:[true]]|one|one\n');
     });
 
     test.concurrent('a lease under a batch token is replaced after a new login', async () => {

@@ -36,6 +36,7 @@ describe('defaults', () => {
     ['client.noHostUuid', true],
     ['acl', expect.objectContaining({ enabled: undefined, tokenTtlMs: 30_000, tokenMaxExpirationTtlMs: 86_400_000 })],
     ['tls.tlsMinVersion', 'tls12'],
+    ['dns.shareShortNames', false],
     ['limits.httpsHandshakeTimeoutMs', 5_000],
     ['limits.httpMaxConnsPerClient', 100],
     ['telemetry.collectionIntervalMs', 1_000],
