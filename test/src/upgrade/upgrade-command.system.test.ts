@@ -130,7 +130,9 @@ function useRegion(earlier: string, checkoutOf: () => string) {
     const join = `steppe-worker join %s ${ADDRESSES.s1} ${await tokenFor('client')}`;
     // Hosts share the cgroups of the real machine.
     const edit = `sed -i 's/^client {/&\\n  cgroup_parent = "upgrade-${randomUUID()}"/; /driver.denylist/d' /etc/steppe/worker.hcl`;
-    await on('c1', `${join.replace('%s', '-no-start')}; ${edit}; ${join.replace('%s', '')}`);
+    // A real release has written this line, and without it the upgrade would stop for the tasks.
+    const sandbox = `grep -q allowed_isolation /etc/steppe/worker.hcl || echo 'plugin "node" { config { allowed_isolation = ["sandbox"] } }' >> /etc/steppe/worker.hcl`;
+    await on('c1', `${join.replace('%s', '-no-start')}; ${edit}; ${sandbox}; ${join.replace('%s', '')}`);
     await on('s1', `steppe job run -detach ${files}/worker.hcl`);
     await on('s1', `steppe deploy -detach -env-file=${files}/shop.env ${files}/shop`);
     await eventually(() => api('/v1/acme/note/before', '-X PUT'));
