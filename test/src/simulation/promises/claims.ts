@@ -109,7 +109,14 @@ export function checkClaim(view: View, { nodeId: asker, allocId, reply, waitedMs
   const [, status] = /^(attached|attaching|detaching) /.exec(reply.reason) ?? [];
   expectTrue(status === undefined || attachments.some((each) => each.status === status));
   const lacksPlugin = node?.csiNodePlugins?.[PLUGIN]?.healthy !== true;
+  // A writer is recorded in the commit after that of its attachment, and the wait of a call can end between the two.
+  const isUnrecorded =
+    here?.status === 'attached' && here.heldBy === undefined && !use.readOnly && /recording/.test(reply.reason);
   expectTrue(
-    !isOver && (isAway || isHeld || (here === undefined ? lacksPlugin : here.status !== 'attached' || !serves(here))),
+    !isOver &&
+      (isAway ||
+        isHeld ||
+        isUnrecorded ||
+        (here === undefined ? lacksPlugin : here.status !== 'attached' || !serves(here))),
   );
 }
