@@ -35,7 +35,7 @@ withPodman('the images that a node has pulled', () => {
       ]);
 
       expect(own).toEqual(Array(2).fill(expect.stringMatching(/^complete/)));
-      expect(foreign).toEqual(Array(2).fill(expect.stringMatching(/^failed.*is not among the shared_images/)));
+      expect(foreign).toEqual(Array(2).fill(expect.stringMatching(/^failed.*needs shared_images/)));
     },
   );
 });
