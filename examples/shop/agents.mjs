@@ -41,7 +41,9 @@ export function agentsOf({ directory, host }) {
       min_dynamic_port  = ${20_000 + 1_000 * n}
       max_dynamic_port  = ${20_999 + 1_000 * n}
       meta { examples = ${JSON.stringify(fileURLToPath(new URL('..', import.meta.url)).replace(/[/\\]$/, ''))} }
-    }`;
+    }
+    # The jobs run modules of this checkout, which a sandbox does not show.
+    plugin "node" { config { allowed_isolation = ["process"] } }`;
   return [
     new Agent({ name: 'server', app: 'server', args: ['agent'], config: server, directory }),
     ...WORKERS.map((n) => new Agent({ name: `worker-${n}`, app: 'worker', args: [], config: worker(n), directory })),

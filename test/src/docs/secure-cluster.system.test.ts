@@ -81,7 +81,7 @@ skipUnless(
     const settings = `node_class = "'$([ $HOSTNAME = client-1 ] && echo main || echo web)'" meta { examples = "/run/shared/examples" }`;
     await reader.on(
       'each client',
-      `sed -i -e '/allowed_isolation/d' -e '/^client {/a ${settings}' /etc/steppe/worker.hcl; systemctl restart steppe-worker`,
+      `sed -i -e '$a plugin "node" { config { allowed_isolation = ["process"] } }' -e '/^client {/a ${settings}' /etc/steppe/worker.hcl; systemctl restart steppe-worker`,
     );
     await reader.on('server-1', 'steppe var put -force nomad/jobs/shop password=secret');
     await Promise.all([
