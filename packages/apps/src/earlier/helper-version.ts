@@ -7,7 +7,7 @@ import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
 import type { ReleaseAction } from '../plan/plan.js';
 import type { Strings } from '../record/app-spec.js';
 
-/** That of 0.4.0 counts as 1, and exits on some requests. Up to 2, it serves the files of earlier releases without asking the app. */
+/** The helper of 0.4.0 counts as version 1, and exits on some requests. Up to version 2, it serves the files of earlier releases without asking the app. */
 export const HELPER_VERSION = 3;
 
 export const FAULTY_HELPER =

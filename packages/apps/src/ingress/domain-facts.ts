@@ -42,7 +42,7 @@ interface CertificateFacts {
 export interface DomainFacts extends IngressStatus {
   /** By the domains that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
-  /** Of a running ingress whose job the token may read. */
+  /** What makes the running ingress unsafe, if the token may read its job. */
   readonly hazard?: IngressHazard | undefined;
   /** Of a running ingress. */
   readonly traefik?: Fact<TraefikFacts> | undefined;

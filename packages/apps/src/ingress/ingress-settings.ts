@@ -48,7 +48,7 @@ const SETTINGS = v.object({
 });
 
 export type IngressSettings = v.InferOutput<typeof SETTINGS>;
-/** Those with which a job is written. */
+/** The settings with which a job is written, which always have a controller. */
 export type NewSettings = IngressSettings & { readonly controller: NonNullable<IngressSettings['controller']> };
 
 /** `undefined` if it is not an ingress. */

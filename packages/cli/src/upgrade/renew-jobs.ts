@@ -55,7 +55,7 @@ export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal>
   return { code: Math.min(failed.length, 1) };
 }
 
-/** That of this machine's server, with the management token that `init` has stored; the usual one; or the first that exists. */
+/** The connection to this machine's server, with the management token that `init` has stored; the usual one; or the first that exists. */
 export type Connection = 'own' | 'usual' | 'either';
 
 export async function renewFromMachine(

@@ -8,7 +8,7 @@ import { readServedNamespaces } from '../domains/domain-owners.js';
 export interface IngressPlace {
   readonly group: TaskGroup;
   readonly nodeIds: readonly string[];
-  /** Those that it serves. */
+  /** The namespaces that the ingress serves. */
   readonly namespaces: readonly string[];
 }
 
