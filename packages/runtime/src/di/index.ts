@@ -1,5 +1,7 @@
+export { ambient } from './ambient.js';
+export { createLifecycle } from './create-lifecycle.js';
 export { runtimeModule } from './module.js';
-export { many, namedLogger, optional, provide } from './provide.js';
+export { many, namedLogger, optional, provide, withDefault } from './provide.js';
 export type { Dependencies, Injected, Injection } from './provide.js';
 export { token } from './token.js';
 export {

@@ -1,9 +1,9 @@
 import type { BindToFluentSyntax, ServiceIdentifier } from 'inversify';
 import { CONTRIBUTION_GUARD, type ContributionGuard } from '../contribution/guard.js';
-import type { Logger as LoggerType } from '../index.js';
+import { silentLogger, type Logger as LoggerType } from '../logger/logger.js';
 import { Logger } from './tokens.js';
 
-/** A token with injection options. Create one with `many`, `optional` or `namedLogger`. */
+/** A token with injection options. Create one with `many`, `optional`, `withDefault` or `namedLogger`. */
 export interface Injection<T> {
   readonly serviceIdentifier: ServiceIdentifier;
   readonly isMultiple?: boolean;
@@ -63,9 +63,14 @@ export function optional<T>(serviceIdentifier: ServiceIdentifier<T>): Injection<
   return { serviceIdentifier, optional: true, map: identity };
 }
 
-/** Injects the child of the root logger with this name. */
+/** Injects the result of `create` if the token is not bound. */
+export function withDefault<T>(serviceIdentifier: ServiceIdentifier<T>, create: () => NoInfer<T>): Injection<T> {
+  return { serviceIdentifier, optional: true, map: (bound: T | undefined) => bound ?? create() };
+}
+
+/** Injects the child of the root logger with this name. It is silent if no `Logger` is bound. */
 export function namedLogger(name: string): Injection<LoggerType> {
-  return { serviceIdentifier: Logger, map: (root: LoggerType) => root.named(name) };
+  return { serviceIdentifier: Logger, optional: true, map: (root: LoggerType = silentLogger) => root.named(name) };
 }
 
 const identity = <T>(value: T): T => value;
