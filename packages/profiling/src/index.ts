@@ -3,17 +3,17 @@
  * @packageDocumentation
  */
 export { createProfiler } from './create-profiler.js';
-export type { CreateProfilerOptions, StandaloneProfiler } from './create-profiler.js';
 export type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
 
 export type {
   CaptureOptions,
+  Captures,
   CpuCaptureRequest,
   LookupOptions,
   ProfileResult,
   Profiler,
 } from './profiler/profiler.js';
-export type { ProfilerOptions } from './profiler/profiler-impl.js';
+export type { ProfilerOptions } from './profiler/profiler-options.js';
 export type { ProfileContribution, ProfileRequest } from './profiler/profile-contribution.js';
 export { factsOf } from './profiler/process-facts.js';
 export type { ProcessFacts } from './profiler/process-facts.js';

@@ -15,7 +15,7 @@ import type {
 import type { JobReader } from '@steppe/extension';
 import type { Membership } from '@steppe/gossip/di';
 import type { LogExporter, LogHub } from '@steppe/log-stream/di';
-import type { Profiler, SourcePositions, TaskRegistry } from '@steppe/profiling/di';
+import type { Captures, SourcePositions, TaskRegistry } from '@steppe/profiling';
 import type { ClusterView } from '@steppe/region-api/di';
 import type { NodeKeys, ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import type { Clock, Logger, Metrics, MetricsReader, Random } from '@steppe/runtime/di';
@@ -41,7 +41,8 @@ interface Services {
   MetricsReader: MetricsReader;
   NodeKeys: NodeKeys;
   PlannerBackend: PlannerBackend;
-  Profiler: Profiler;
+  /** An agent uses only the captures of a wrapper. */
+  Profiler: Captures;
   Random: Random;
   ReverseSessions: ReverseSessions;
   RpcClient: RpcClient;

@@ -1,61 +1,51 @@
-import { describe, expect, test } from '@jest/globals';
-import { SystemClock, silentLogger } from '@steppe/runtime';
-import { Clock, Logger, Startable } from '@steppe/runtime/di';
+import { expect, jest, test } from '@jest/globals';
+import { createLifecycle, provide } from '@steppe/runtime/di';
 import { Container } from 'inversify';
 import { factsOf } from '../profiler/process-facts.js';
-import {
-  HeapProfile,
-  HeapSampler,
-  MutexProfile,
-  ProcessFacts,
-  ProfileContribution,
-  ProfileHistory,
-  Profiler,
-  ProfilerOptions,
-  StallWatch,
-  TaskRegistry,
-  profilingModule,
-} from './index.js';
+import * as di from './index.js';
 
-const newContainer = (): Container => {
+function newContainer(): Container {
   const container = new Container();
-  container.bind(Clock).toConstantValue(new SystemClock());
-  container.bind(Logger).toConstantValue(silentLogger);
-  container.bind(ProfilerOptions).toConstantValue({ maxSeconds: 5 });
-  container.bind(ProcessFacts).toConstantValue(factsOf(process));
-  container.load(profilingModule);
+  container.load(di.profilingModule);
   return container;
-};
+}
 
-describe('profilingModule', () => {
-  test('the profiler has the built-in and the contributed profiles', async () => {
-    const container = newContainer();
-    container.bind(ProfileContribution).toConstantValue({ name: 'raft', collect: () => Promise.resolve('x') });
-    const profiler = container.get(Profiler);
-    expect(profiler.names).toEqual(['allocs', 'block', 'goroutine', 'heap', 'mutex', 'raft', 'threadcreate']);
-    await expect(profiler.lookup('raft')).resolves.toEqual({ bytes: Buffer.from('x'), contentKind: 'text' });
-    expect(container.get(Profiler)).toBe(profiler);
-  });
+const textOf = ({ bytes }: { bytes: Uint8Array }): string => Buffer.from(bytes).toString();
 
-  test('continuous samplers are singletons that the agent starts and stops', async () => {
-    const container = newContainer();
-    const parts = [container.get(HeapSampler), container.get(ProfileHistory), container.get(StallWatch)];
-    expect(container.getAll(Startable)).toEqual(parts);
-    const { signal } = new AbortController();
-    for (const part of container.getAll(Startable)) await part.start({ signal });
-    await expect(container.get(Profiler).lookup('heap')).resolves.toMatchObject({ filename: 'heap' });
-    for (const part of container.getAll(Startable)) await part.stop({ signal });
-  });
+test('the profiler has the contributed profiles, and the replacement of a built-in one', async () => {
+  const container = newContainer();
+  container.bind(di.ProfileContribution).toConstantValue({ name: 'raft', collect: async () => 'terms' });
+  container.rebind(di.HeapProfile).toConstantValue({ name: 'heap', collect: async () => 'replaced' });
+  const profiler = container.get(di.Profiler);
+  expect([await profiler.lookup('raft'), await profiler.lookup('heap')].map(textOf)).toEqual(['terms', 'replaced']);
+  expect(container.get(di.DefaultProfiler)).toBe(profiler);
+});
 
-  test('each built-in profile has its own token', () => {
-    const container = newContainer();
-    expect([container.get(HeapProfile).name, container.get(MutexProfile).name]).toEqual(['heap', 'mutex']);
-  });
+test('the profiler uses a wrapper of the task registry, and bound facts', async () => {
+  const container = newContainer();
+  container.bind(di.ProcessFacts).toConstantValue({ ...factsOf(process), argv: ['shop'] });
+  provide(container.rebind(di.TaskRegistry), { inner: di.DefaultTaskRegistry }, ({ inner }) => ({
+    register: (name) => inner.register(`shop: ${name}`),
+    list: () => inner.list(),
+    overflow: 0,
+  }));
+  const profiler = container.get(di.Profiler);
+  const task = profiler.tasks.register('import');
+  expect(textOf(await profiler.lookup('goroutine', { debug: 2 }))).toContain('shop: import()');
+  task.end();
+  expect(textOf(profiler.cmdline())).toBe('shop');
+});
 
-  test('the goroutine profile includes all registered tasks', async () => {
-    const container = newContainer();
-    container.get(TaskRegistry).register('plan.apply');
-    const { bytes } = await container.get(Profiler).lookup('goroutine', { debug: 2 });
-    expect(Buffer.from(bytes).toString()).toContain('plan.apply()');
-  });
+test('the lifecycle starts the history, and stops each continuous part once', async () => {
+  const container = newContainer();
+  container.bind(di.ProfilerOptions).toConstantValue({ historyMs: 1_000 });
+  const profiler = container.get(di.Profiler);
+  await expect(profiler.past(1_000)).rejects.toThrow('profile history has not started');
+  const parts = [container.get(di.HeapSampler), container.get(di.ProfileHistory), container.get(di.StallWatch)];
+  const stops = parts.map((part) => jest.spyOn(part, 'stop'));
+  const lifecycle = createLifecycle(container);
+  await lifecycle.start();
+  await profiler.past(1_000);
+  await Promise.all([lifecycle.stop(), profiler.close()]);
+  expect(stops.map(({ mock }) => mock.calls.length)).toEqual([1, 1, 1]);
 });

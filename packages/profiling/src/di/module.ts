@@ -1,89 +1,58 @@
-import { Clock, many, namedLogger, provide, Startable } from '@steppe/runtime/di';
-import { ContainerModule, type Bind } from 'inversify';
-import { ContentionProfile } from '../contention/contention-profile.js';
-import { GoroutineProfile as GoroutineProfileImpl } from '../goroutine/goroutine-profile.js';
-import { TaskRegistryImpl } from '../goroutine/task-registry.js';
-import { HeapProfile as HeapProfileImpl } from '../heap/heap-profile.js';
-import { HeapSampler as HeapSamplerImpl } from '../heap/heap-sampler.js';
-import { ProfileHistory as ProfileHistoryImpl } from '../history/profile-history.js';
-import { ProfilerImpl } from '../profiler/profiler-impl.js';
-import { SourcePositions as SourcePositionsImpl } from '../stack/source-positions.js';
-import { StallWatch as StallWatchImpl } from '../stall/stall-watch.js';
-import { ThreadcreateProfile as ThreadcreateProfileImpl } from '../threads/threadcreate-profile.js';
-import {
-  AllocsProfile,
-  BlockProfile,
-  DefaultProfiler,
-  DefaultTaskRegistry,
-  GoroutineProfile,
-  HeapProfile,
-  HeapSampler,
-  MutexProfile,
-  ProcessFacts,
-  ProfileContribution,
-  ProfileHistory,
-  Profiler,
-  ProfilerOptions,
-  SourcePositions,
-  StallWatch,
-  TaskRegistry,
-  ThreadcreateProfile,
-} from './tokens.js';
+import { Clock, many, namedLogger, optional, provide, Startable, token } from '@steppe/runtime/di';
+import { ContainerModule, type ServiceIdentifier } from 'inversify';
+import { BUILT_IN_PROFILES, createSupply, RECIPES, startMonitors } from '../profiler/profiler-parts.js';
+import type { Bindings, Parts, Supply } from '../profiler/profiler-parts.js';
+import * as tokens from './tokens.js';
 
-/** Binds the profiler and its named profiles; the application binds `ProfilerOptions` and `ProcessFacts`. */
+/** The token from which the other parts get a part, and the token of the built-in part if a program can wrap it. */
+const TOKENS: { readonly [Name in keyof Parts]: readonly [ServiceIdentifier, ServiceIdentifier?] } = {
+  positions: [tokens.SourcePositions],
+  tasks: [tokens.TaskRegistry, tokens.DefaultTaskRegistry],
+  sampler: [tokens.HeapSampler],
+  history: [tokens.ProfileHistory],
+  stalls: [tokens.StallWatch],
+  goroutine: [tokens.GoroutineProfile],
+  heap: [tokens.HeapProfile],
+  allocs: [tokens.AllocsProfile],
+  threadcreate: [tokens.ThreadcreateProfile],
+  block: [tokens.BlockProfile],
+  mutex: [tokens.MutexProfile],
+  profiler: [tokens.Profiler, tokens.DefaultProfiler],
+};
+
+const Bound = token<Bindings & { readonly options: tokens.ProfilerOptions | undefined }>('@steppe/profiling/Bound');
+const Profiles = token<readonly tokens.ProfileContribution[]>('@steppe/profiling/Profiles');
+const PartSupply = token<Supply>('@steppe/profiling/PartSupply');
+
+/** Binds the profiler of `createProfiler`, and each of its parts. The binding of `ProfilerOptions` is optional. */
 export const profilingModule = new ContainerModule(({ bind }) => {
-  const logger = namedLogger('agent.profiling');
-  provide(bind(SourcePositions), { options: ProfilerOptions }, ({ options }) => new SourcePositionsImpl(options));
-  provide(
-    bind(DefaultTaskRegistry),
-    { clock: Clock, positions: SourcePositions },
-    (deps) => new TaskRegistryImpl({}, deps),
-  );
-  bind(TaskRegistry).toService(DefaultTaskRegistry);
+  const bound = {
+    options: optional(tokens.ProfilerOptions),
+    clock: optional(Clock),
+    logger: namedLogger('agent.profiling'),
+    process: optional(tokens.ProcessFacts),
+  };
+  provide(bind(Bound), bound, (values) => values);
+  provide(bind(Profiles), { profiles: many(tokens.ProfileContribution) }, ({ profiles }) => profiles);
+  bind(PartSupply)
+    .toDynamicValue((context) => {
+      const { options = {}, ...values } = context.get(Bound);
+      const part = (name: keyof Parts): unknown => context.get(TOKENS[name][0]);
+      return createSupply(options, { ...values, part, profiles: () => context.get(Profiles) });
+    })
+    .inSingletonScope();
 
-  provide(bind(HeapSampler), { clock: Clock, logger }, (deps) => new HeapSamplerImpl(deps));
-  const monitorDeps = { options: ProfilerOptions, clock: Clock, logger, positions: SourcePositions };
-  provide(bind(ProfileHistory), monitorDeps, ({ options, ...deps }) => new ProfileHistoryImpl(options, deps));
-  provide(bind(StallWatch), monitorDeps, ({ options, ...deps }) => new StallWatchImpl(options, deps));
-  for (const service of [HeapSampler, ProfileHistory, StallWatch]) bind(Startable).toService(service);
+  for (const name of Object.keys(TOKENS) as (keyof Parts)[]) {
+    const [service, builtIn = service] = TOKENS[name];
+    provide(bind(builtIn), { supply: PartSupply }, ({ supply }) => RECIPES[name](supply));
+    if (builtIn !== service) bind(service).toService(builtIn);
+  }
+  for (const name of BUILT_IN_PROFILES) bind<unknown>(tokens.ProfileContribution).toService(TOKENS[name][0]);
 
-  bindNamedProfiles(bind);
-
-  provide(
-    bind(DefaultProfiler),
-    {
-      options: ProfilerOptions,
-      clock: Clock,
-      process: ProcessFacts,
-      positions: SourcePositions,
-      history: ProfileHistory,
-      profiles: many(ProfileContribution),
-    },
-    ({ options, ...deps }) => new ProfilerImpl(options, deps),
-  );
-  bind(Profiler).toService(DefaultProfiler);
+  provide(bind(Startable), { supply: PartSupply, profiler: tokens.DefaultProfiler }, ({ supply, profiler }) => ({
+    name: 'profiler',
+    phase: 'storage',
+    start: () => startMonitors(supply),
+    stop: () => profiler.close(),
+  }));
 });
-
-function bindNamedProfiles(bind: Bind): void {
-  provide(
-    bind(GoroutineProfile),
-    { tasks: TaskRegistry, process: ProcessFacts, positions: SourcePositions, clock: Clock },
-    (deps) => new GoroutineProfileImpl(deps),
-  );
-  const heapDeps = { sampler: HeapSampler, positions: SourcePositions, process: ProcessFacts, clock: Clock };
-  provide(bind(HeapProfile), heapDeps, (deps) => new HeapProfileImpl('heap', deps));
-  provide(bind(AllocsProfile), heapDeps, (deps) => new HeapProfileImpl('allocs', deps));
-  provide(
-    bind(ThreadcreateProfile),
-    { process: ProcessFacts, clock: Clock },
-    (deps) => new ThreadcreateProfileImpl(deps),
-  );
-  provide(
-    bind(BlockProfile),
-    { clock: Clock, contentions: StallWatch },
-    (deps) => new ContentionProfile('block', deps),
-  );
-  provide(bind(MutexProfile), { clock: Clock }, (deps) => new ContentionProfile('mutex', deps));
-  const profiles = [GoroutineProfile, HeapProfile, AllocsProfile, ThreadcreateProfile, BlockProfile, MutexProfile];
-  for (const profile of profiles) bind(ProfileContribution).toService(profile);
-}

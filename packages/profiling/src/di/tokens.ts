@@ -4,24 +4,21 @@ import type * as core from '../index.js';
 export type Profiler = core.Profiler;
 export const Profiler = token<core.Profiler>('@steppe/profiling/Profiler');
 
-export type ProfilerOptions = core.ProfilerOptions &
-  core.SourcePositionsOptions &
-  core.ProfileHistoryOptions &
-  core.StallWatchOptions;
+export type ProfilerOptions = core.ProfilerOptions;
 export const ProfilerOptions = token<ProfilerOptions>('@steppe/profiling/ProfilerOptions');
 
-/** Port: information about the process for profiles; the application binds `factsOf(process)`. */
+/** Port: information about the process for profiles; without a binding, `factsOf(process)`. */
 export type ProcessFacts = core.ProcessFacts;
 export const ProcessFacts = token<core.ProcessFacts>('@steppe/profiling/ProcessFacts');
 
 export type TaskRegistry = core.TaskRegistry;
 export const TaskRegistry = token<core.TaskRegistry>('@steppe/profiling/TaskRegistry');
 
-/** The CPU profiles of the last minutes, if enabled; also a `Startable`. */
+/** The CPU profiles of the last minutes, if enabled. */
 export type ProfileHistory = core.ProfileHistory;
 export const ProfileHistory = token<core.ProfileHistory>('@steppe/profiling/ProfileHistory');
 
-/** Detects stalls of the event loop, if enabled; also a `Startable`. */
+/** Detects stalls of the event loop, if enabled. */
 export type StallWatch = core.StallWatch;
 export const StallWatch = token<core.StallWatch>('@steppe/profiling/StallWatch');
 

@@ -3,6 +3,7 @@ import { errorMessage } from '@steppe/values';
 import { captureCpu } from '../cpu/cpu-capture.js';
 import { cpuProfile } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
+import { keepAlive } from '../inspector/inspector-session.js';
 import { StackTotals } from '../stack/stack-totals.js';
 import type { SourcePositions } from '../stack/source-positions.js';
 import type { StackProfile } from '../stack/stack-profile.js';
@@ -53,12 +54,12 @@ export class ProfileHistory implements Startable {
   }
 
   async start(): Promise<void> {
-    if (this.#keepMs > 0) this.#running = this.#run();
+    if (this.#keepMs > 0) this.#running ??= this.#run();
   }
 
   async stop(): Promise<void> {
     this.#stop.abort(new Error('stopping'));
-    await this.#running;
+    if (this.#running !== undefined) await keepAlive(this.#running);
   }
 
   /**
@@ -67,8 +68,11 @@ export class ProfileHistory implements Startable {
    * @throws PROFILE_HISTORY_OFF
    */
   async since(ms: number): Promise<StackProfile> {
-    if (this.#keepMs === 0) {
-      const message = 'profile history is disabled: set profiling.history, such as "10m", to enable it';
+    if (this.#running === undefined) {
+      const message =
+        this.#keepMs > 0
+          ? 'profile history has not started: start the lifecycle of its container'
+          : 'profile history is disabled: set profiling.history, such as "10m", to enable it';
       throw profilingError({ code: 'PROFILE_HISTORY_OFF' }, message);
     }
     const now = this.#deps.clock.now();
@@ -89,7 +93,7 @@ export class ProfileHistory implements Startable {
   /** Ends the current piece and adds it to the history. */
   async #cut(): Promise<void> {
     this.#enough.abort(new Error('asked for'));
-    await this.#piece?.catch(() => undefined);
+    if (this.#piece !== undefined) await keepAlive(this.#piece).catch(() => undefined);
   }
 
   async #run(): Promise<void> {

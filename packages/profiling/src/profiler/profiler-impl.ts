@@ -12,16 +12,10 @@ import { captureTrace } from '../trace/trace-capture.js';
 import type { ProcessFacts } from './process-facts.js';
 import type { ProfileContribution, ProfileRequest } from './profile-contribution.js';
 import { captureMs } from './profile-integer.js';
-import type { CaptureOptions, CpuCaptureRequest, LookupOptions, ProfileResult, Profiler } from './profiler.js';
+import type { ProfilerOptions } from './profiler-options.js';
+import type { CaptureOptions, Captures, CpuCaptureRequest, LookupOptions, ProfileResult } from './profiler.js';
 
 export const MAX_SECONDS = 600;
-
-export interface ProfilerOptions {
-  /** Maximum length of a capture in seconds; default 600. Differs from Nomad, which has no limit. */
-  readonly maxSeconds?: number;
-  /** Maximum size of a trace in bytes of JSON; default 64 MiB. */
-  readonly maxTraceBytes?: number;
-}
 
 export interface ProfilerDeps {
   readonly clock: Clock;
@@ -33,8 +27,8 @@ export interface ProfilerDeps {
   readonly profiles: readonly ProfileContribution[];
 }
 
-/** The profiler of a process. V8 could run several captures of a kind at once, but the API allows only one. */
-export class ProfilerImpl implements Profiler {
+/** The captures of a profiler. V8 could run several captures of a kind at once, but the API allows only one. */
+export class ProfilerImpl implements Captures {
   readonly names: readonly string[];
   readonly #maxSeconds: number;
   readonly #maxTraceBytes: number;

@@ -1,4 +1,7 @@
+import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
+import type { IncomingMessage } from 'node:http';
 import type { FormattedProfile, ProfileFormat } from '../format/profile-format.js';
+import type { TaskRegistry } from '../goroutine/task-registry.js';
 
 /** A finished capture: the response body and the data for its headers. */
 export type ProfileResult = FormattedProfile;
@@ -32,8 +35,8 @@ export interface LookupOptions {
   readonly signal?: AbortSignal;
 }
 
-/** Time-limited captures of this process, in the formats of Go's pprof and others. There is one per process. */
-export interface Profiler {
+/** Time-limited captures of this process, in the formats of Go's pprof and others. */
+export interface Captures {
   /** The command line, joined by NUL. */
   cmdline(): ProfileResult;
   /**
@@ -59,4 +62,14 @@ export interface Profiler {
   lookup(name: string, options?: LookupOptions): Promise<ProfileResult>;
   /** The profile names that {@link lookup} accepts, sorted. */
   readonly names: readonly string[];
+}
+
+/** The profiler of this process. */
+export interface Profiler extends Captures {
+  /** The background work that the profile `goroutine` lists. */
+  readonly tasks: TaskRegistry;
+  /** Creates a handler that serves the profiles. They reveal code and cost CPU time, so it must be protected. */
+  handler<Request extends IncomingMessage>(options?: HttpHandlerOptions<Request>): HttpHandler<Request>;
+  /** Stops all sampling. Running and later captures fail with `PROFILING_UNAVAILABLE`. */
+  close(): Promise<void>;
 }

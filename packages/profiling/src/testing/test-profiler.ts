@@ -1,35 +1,11 @@
-import { SystemClock } from '@steppe/runtime';
 import { RecordingLogger } from '@steppe/testing';
-import { ContentionProfile } from '../contention/contention-profile.js';
-import { GoroutineProfile } from '../goroutine/goroutine-profile.js';
-import { TaskRegistryImpl } from '../goroutine/task-registry.js';
-import { HeapProfile } from '../heap/heap-profile.js';
-import { HeapSampler } from '../heap/heap-sampler.js';
-import { factsOf } from '../profiler/process-facts.js';
-import { ProfilerImpl, type ProfilerOptions } from '../profiler/profiler-impl.js';
-import { SourcePositions } from '../stack/source-positions.js';
-import { ThreadcreateProfile } from '../threads/threadcreate-profile.js';
+import type { ProfilerOptions } from '../profiler/profiler-options.js';
+import { createSupply } from '../profiler/profiler-parts.js';
 
-/** A profiler of this process with all built-in profiles. Close it to stop the heap sampler. */
+/** A profiler of this process that has not been started, and its parts. Close it to stop the heap sampler. */
 export function newTestProfiler(options: ProfilerOptions = {}) {
-  const clock = new SystemClock();
   const logger = new RecordingLogger();
-  const positions = new SourcePositions();
-  const facts = factsOf(process);
-  const sampler = new HeapSampler({ clock, logger });
-  const tasks = new TaskRegistryImpl({}, { clock, positions });
-  const deps = { clock, positions, process: facts, sampler, tasks };
-  const profiler = new ProfilerImpl(options, {
-    ...deps,
-    profiles: [
-      new GoroutineProfile(deps),
-      new HeapProfile('heap', deps),
-      new HeapProfile('allocs', deps),
-      new ThreadcreateProfile(deps),
-      new ContentionProfile('block', deps),
-      new ContentionProfile('mutex', deps),
-    ],
-  });
+  const { profiler, sampler, tasks, clock } = createSupply({ logger, ...options });
   return { profiler, sampler, tasks, logger, clock, close: () => sampler.stop() };
 }
 
