@@ -14,8 +14,8 @@ import type {
 } from '@steppe/client/di';
 import type { JobReader } from '@steppe/extension';
 import type { Membership } from '@steppe/gossip/di';
-import type { LogExporter, LogHub } from '@steppe/log-stream/di';
 import type { Captures, SourcePositions, TaskRegistry } from '@steppe/profiling';
+import type { LogExporter, LogHub, LogStream } from '@steppe/log-stream/di';
 import type { ClusterView } from '@steppe/region-api/di';
 import type { NodeKeys, ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import type { Clock, Logger, Metrics, MetricsReader, Random } from '@steppe/runtime/di';
@@ -36,6 +36,7 @@ interface Services {
   LogExporter: LogExporter;
   Logger: Logger;
   LogHub: LogHub;
+  LogStream: LogStream;
   Membership: Membership;
   Metrics: Metrics;
   MetricsReader: MetricsReader;

@@ -1,7 +1,7 @@
 import { AgentConfig } from '@steppe/config/di';
 import { ConsoleEntry } from '@steppe/extension';
 import { MountedRoutes } from '@steppe/http/internal';
-import { LogExporter, LogHub } from '@steppe/log-stream/di';
+import { LogExporter, LogHub, LogStream } from '@steppe/log-stream/di';
 import { Profiler } from '@steppe/profiling/di';
 import { Clock, many, namedLogger, optional, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
@@ -9,7 +9,6 @@ import { ConsoleEntries } from '../console/console-entries.js';
 import { buildServiceLinks } from '../console/service-links.js';
 import { HealthMonitor } from '../health/health-monitor.js';
 import { readHostData } from '../host/host-data.js';
-import { LogOutput } from '../lifecycle/log-output.js';
 import { Reloader } from '../reload/reloader.js';
 import { ConsoleRoutes } from '../routes/console-routes.js';
 import { DebugPprofRoutes } from '../routes/debug-pprof-routes.js';
@@ -47,8 +46,8 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
   bind(HttpRouteContribution).toService(HostRoutes);
   provide(
     bind(MonitorRoutes),
-    { config: AgentConfig, hub: LogHub, exporter: LogExporter, output: LogOutput, clock: Clock },
-    ({ config: { logStream }, hub, exporter, output: { history }, clock }) =>
+    { config: AgentConfig, log: LogStream, exporter: LogExporter, clock: Clock },
+    ({ config: { logStream }, log: { hub, history }, exporter, clock }) =>
       new MonitorRoutes(logStream, { hub, exporter, history, clock }),
   );
   bind(HttpRouteContribution).toService(MonitorRoutes);

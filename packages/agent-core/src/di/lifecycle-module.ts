@@ -3,6 +3,7 @@ import { ContainerModule } from 'inversify';
 import { ClientRuntime } from '@steppe/client/di';
 import { AgentConfig } from '@steppe/config/di';
 import { LogHub } from '@steppe/log-stream/di';
+import { LOG_PART } from '@steppe/log-stream/internal';
 import { Lifecycle } from '@steppe/runtime';
 import { RestartAnnouncer } from '../client/restart-link.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
@@ -20,6 +21,8 @@ import { tlsFiles } from '../reload/tls-files.js';
 import { TlsMonitor } from '../tls/tls-monitor.js';
 import { Agent, AgentAddresses, AgentHost, AgentIdentity, LocalMember, Reloadable } from './tokens.js';
 import { AddedServices } from './wiring/added-services.js';
+
+const isLog = ({ name, phase }: Startable): boolean => phase === 'log' && name === LOG_PART;
 
 /** The identity of the agent, its start and stop, and reloads. */
 export const lifecycleModule = new ContainerModule(({ bind }) => {
@@ -45,7 +48,8 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
     { parts: many(Startable), added: optional(AddedServices), clock: Clock, logger: namedLogger('agent') },
     ({ parts, added, ...deps }) =>
       new Lifecycle(
-        parts.map((part) => added?.attributed(part) ?? part),
+        // The agent stops the log itself, after the deactivations.
+        parts.filter((part) => !isLog(part)).map((part) => added?.attributed(part) ?? part),
         {},
         deps,
       ),
@@ -60,6 +64,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       reloadables: many(Reloadable),
       output: LogOutput,
       hub: LogHub,
+      parts: many(Startable),
       fatal: FatalErrors,
       uncaught: UncaughtFailures,
       membership: optional(LocalMember),
@@ -72,7 +77,11 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
       clock: Clock,
       logger: namedLogger('agent'),
     },
-    ({ added, clock, ...deps }) =>
-      new AgentImpl({ ...deps, deactivate: async () => added?.deactivate({ clock, logger: deps.logger }) }),
+    ({ added, clock, parts, ...deps }) =>
+      new AgentImpl({
+        ...deps,
+        log: parts.find(isLog),
+        deactivate: async () => added?.deactivate({ clock, logger: deps.logger }),
+      }),
   );
 });

@@ -2,7 +2,7 @@ import { Clock, many, Metrics, namedLogger, provide, Startable } from '@steppe/r
 import { ContainerModule } from 'inversify';
 import { AgentConfig } from '@steppe/config/di';
 import { redactArguments } from '@steppe/config/internal';
-import { BoundSinks, LogHub, LogHubOptions, LogSourceOptions } from '@steppe/log-stream/di';
+import { LogHub, LogHubOptions, LogSourceOptions, LogStreamOptions } from '@steppe/log-stream/di';
 import { ProcessFacts, ProfilerOptions } from '@steppe/profiling/di';
 import { anySourceMap } from '@steppe/profiling/internal';
 import { parseLogLevel } from '@steppe/runtime';
@@ -40,9 +40,10 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(LogOutput),
-    { config: AgentConfig, host: AgentHost, bound: BoundSinks, clock: Clock, metrics: Metrics },
+    { config: AgentConfig, host: AgentHost, clock: Clock, metrics: Metrics },
     ({ config, ...deps }) => new LogOutput(config, deps),
   );
+  provide(bind(LogStreamOptions), { output: LogOutput }, ({ output }) => output.options);
   provide(bind(LogLevelReload), { hub: LogHub, logger: namedLogger('agent') }, (deps) => new LogLevelReload(deps));
   bind(Reloadable).toService(LogLevelReload);
   provide(

@@ -2,7 +2,7 @@ import type { ClientRuntime } from '@steppe/client';
 import type { RequestHandler, UpgradeHandler } from '@steppe/http';
 import type { RouteTable } from '@steppe/http/internal';
 import type { LogHub } from '@steppe/log-stream';
-import type { Lifecycle, Logger } from '@steppe/runtime';
+import type { Lifecycle, Logger, Startable } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { Express, RequestHandler as Middleware } from 'express';
@@ -23,6 +23,8 @@ export interface AgentDeps {
   readonly reloadables: readonly Reloadable[];
   readonly output: LogOutput;
   readonly hub: LogHub;
+  /** The log's own part, which is not in the lifecycle. */
+  readonly log: Startable | undefined;
   readonly fatal: FatalErrors;
   readonly uncaught: UncaughtFailures;
   /** `undefined` without the server role. */
@@ -205,13 +207,7 @@ export class Agent {
   /** The log closes last, so that it gets the errors of deactivations. */
   async #close(): Promise<void> {
     await this.#deps.deactivate?.();
-    await this.#closeLog();
-  }
-
-  /** Clears temporary log levels, whose timers would keep the process running for up to a day. */
-  #closeLog(): Promise<void> {
-    const { hub, output } = this.#deps;
-    for (const { logger } of hub.loggerLevels) hub.clearLoggerLevel(logger);
-    return output.close();
+    const { log, output } = this.#deps;
+    await output.close(async () => log?.stop({ signal: new AbortController().signal }));
   }
 }

@@ -2,9 +2,9 @@ import type { AgentConfig } from '@steppe/config';
 import {
   LogRing,
   SyslogSink,
-  type BoundSinks,
   type LogHistory,
   type LogHub,
+  type LogStreamOptions,
   type RecordSink,
 } from '@steppe/log-stream';
 import { MemoryRing } from '@steppe/log-stream/internal';
@@ -17,38 +17,34 @@ const PROBE_MS = 60_000;
 
 interface LogOutputDeps {
   readonly host: AgentHost;
-  readonly bound: BoundSinks;
   readonly clock: Clock;
   readonly metrics: Metrics;
 }
 
 /**
- * Destinations of the agent's log lines: the terminal and, if configured, a rotated file, the log ring and syslog; and the
- * sinks that modules bind.
+ * The destinations of the log that Nomad's configuration describes: the terminal, the log ring, a rotated file and syslog.
  */
 export class LogOutput {
-  readonly #host: AgentHost;
-  readonly #bound: BoundSinks;
+  /** The terminal and the ring, which the log itself writes to. */
+  readonly options: LogStreamOptions;
   readonly #clock: Clock;
   /** By the name of the failed output. */
   readonly #probes = new Map<string, Timer>();
   readonly #file: LogFile | undefined;
-  readonly #ring: (LogHistory & RecordSink) | undefined;
   readonly #openSyslog: ((hub: LogHub) => SyslogSink) | undefined;
   #syslog: SyslogSink | undefined;
   /** `undefined` before the hub is attached, and once closing has begun. */
   #logger: Logger | undefined;
 
   /** Opens file and ring, so that the composition fails if a path is not writable. */
-  constructor(config: AgentConfig, { host, bound, clock, metrics }: LogOutputDeps) {
-    this.#host = host;
-    this.#bound = bound;
+  constructor(config: AgentConfig, { host, clock, metrics }: LogOutputDeps) {
     this.#clock = clock;
     const reportOn =
       (output: string): ((isWorking: boolean) => void) =>
       (isWorking) =>
         this.#report(output, isWorking);
-    this.#ring = openRing(config, { clock, metrics, onStatus: reportOn('log_ring') });
+    const history = openRing(config, { clock, metrics, onStatus: reportOn('log_ring') }) ?? false;
+    this.options = { output: { write: host.writeLog }, history, errorStacks: false };
     const { enableSyslog, syslogFacility: facility } = config;
     if (enableSyslog) {
       this.#openSyslog = (hub) =>
@@ -80,29 +76,20 @@ export class LogOutput {
     return this.#file?.currentPath;
   }
 
-  /** The log ring's records; `undefined` if it is disabled. */
-  get history(): LogHistory | undefined {
-    return this.#ring;
-  }
-
-  /** Connects the destinations to the log hub. */
+  /** Connects the file and syslog to the log hub. */
   attach(hub: LogHub): void {
     this.#logger = hub.logger('agent');
-    hub.addSink({ write: this.#host.writeLog });
     if (this.#file !== undefined) hub.addSink(this.#file);
-    if (this.#ring !== undefined) hub.addRecordSink(this.#ring);
     this.#syslog = this.#openSyslog?.(hub);
     if (this.#syslog !== undefined) hub.addSink(this.#syslog);
-    this.#bound.attach(hub);
   }
 
-  /** Resolves when every line is on disk. */
-  async close(): Promise<void> {
+  /** Resolves when every line is on disk. @param closeLog - closes the log, whose errors the file and syslog still get */
+  async close(closeLog: () => Promise<void>): Promise<void> {
     this.#logger = undefined;
     for (const probe of this.#probes.values()) probe.cancel();
-    // Bound sinks are closed first, so that the other outputs get their errors.
-    await this.#bound.close();
-    await Promise.all([this.#file?.close(), this.#ring?.close?.(), this.#syslog?.close()]);
+    await closeLog();
+    await Promise.all([this.#file?.close(), this.#syslog?.close()]);
   }
 
   /** Only a write shows that an output works again, so an idle agent has to log something. */

@@ -3,6 +3,7 @@ export {
   BoundSinks,
   DefaultLogExporter,
   DefaultLogHub,
+  DefaultLogStream,
   JournalSource,
   LogExporter,
   LogFileSource,
@@ -11,5 +12,7 @@ export {
   LogSink,
   LogSource,
   LogSourceOptions,
+  LogStream,
+  LogStreamOptions,
   RecordSink,
 } from './tokens.js';

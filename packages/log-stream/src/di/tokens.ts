@@ -1,9 +1,19 @@
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
 
+export type LogStream = core.LogStream;
+export const LogStream = token<core.LogStream>('@steppe/log-stream/LogStream');
+
+/** The built-in log, for wrapping. */
+export const DefaultLogStream = token<core.LogStream>('@steppe/log-stream/DefaultLogStream');
+
+export type LogStreamOptions = core.LogStreamOptions;
+export const LogStreamOptions = token<core.LogStreamOptions>('@steppe/log-stream/LogStreamOptions');
+
 export type LogHub = core.LogHub;
 export const LogHub = token<core.LogHub>('@steppe/log-stream/LogHub');
 
+/** Wins over `LogStreamOptions`. Without those, the log is a bare hub: it has no output, and no stacks by default. */
 export type LogHubOptions = core.LogHubOptions;
 export const LogHubOptions = token<core.LogHubOptions>('@steppe/log-stream/LogHubOptions');
 
@@ -15,7 +25,7 @@ export const LogSink = token<core.LogSink>('@steppe/log-stream/LogSink');
 export type RecordSink = core.RecordSink;
 export const RecordSink = token<core.RecordSink>('@steppe/log-stream/RecordSink');
 
-/** The bound sinks; the application attaches them to the hub, and closes them after the agent has stopped. */
+/** The bound sinks; the module's `Startable` attaches and closes them. */
 export type BoundSinks = core.BoundSinks;
 export const BoundSinks = token<core.BoundSinks>('@steppe/log-stream/BoundSinks');
 

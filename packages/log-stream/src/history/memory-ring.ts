@@ -11,7 +11,7 @@ export interface MemoryRingOptions {
   /** Milliseconds after which a record expires; 0 means never. */
   readonly maxAgeMs: number;
   /** Records from this level are kept even if no reader needs them; default the agent's level. */
-  readonly level?: LogLevel;
+  readonly level?: LogLevel | undefined;
 }
 
 /** Keeps the newest records in memory, limited in bytes and age, for agents without persistence. */

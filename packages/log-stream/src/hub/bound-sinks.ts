@@ -1,6 +1,8 @@
 import { errorMessage } from '@steppe/values';
 import type { Clock, LogFields, Logger, Metrics, RecordLevel } from '@steppe/runtime';
 import { LOG_METRICS } from '../metrics.js';
+import { rankOf } from '../record/log-level.js';
+import type { EarlyRecords } from './early-records.js';
 import type { LogHub, LogSink, RecordSink } from './log-hub.js';
 import { PacedOutput } from './paced-output.js';
 import type { PublishedRecord } from './published-record.js';
@@ -10,6 +12,8 @@ export interface BoundSinksDeps {
   readonly recordSinks: readonly RecordSink[];
   readonly clock: Clock;
   readonly metrics: Metrics;
+  /** What was logged before the sinks existed. Default: nothing. */
+  readonly early?: Pick<EarlyRecords, 'lines' | 'records' | 'isIncomplete' | 'release'>;
 }
 
 type Sink = LogSink | RecordSink;
@@ -23,13 +27,15 @@ interface Attached {
   readonly report: Report;
 }
 
+/** The name of the `Startable` that closes the sinks. */
+export const LOG_PART = 'log-stream';
 /** Timeout for a sink to flush and close, in milliseconds. */
-const CLOSE_MS = 5_000;
+export const CLOSE_MS = 5_000;
 /** Minimum interval between two log records about the same sink, milliseconds. */
 const REPORT_MS = 60_000;
 
 /**
- * The log sinks that modules add to an agent. One that fails, is slow or does not close affects neither the agent nor
+ * The log sinks that modules bind. One that fails, is slow or does not close affects neither the program nor
  * other outputs: its problems are counted and logged.
  */
 export class BoundSinks {
@@ -41,15 +47,18 @@ export class BoundSinks {
     this.#deps = deps;
   }
 
-  /** Passes all further records of the hub to the sinks. */
-  attach(hub: LogHub): void {
-    const { sinks, recordSinks } = this.#deps;
-    const logger = hub.logger('agent');
+  /** Passes the records of the hub to the sinks, unless they are attached. @param logger - reports their problems */
+  attach(hub: LogHub, logger: Logger = hub.logger('agent')): void {
+    if (this.#attached.length > 0) return;
+    const { sinks, recordSinks, early } = this.#deps;
     this.#faults = logger.faults;
     this.#attached = [
       ...sinks.map((sink) => this.#attachLines(sink, hub, this.#reportOn(sink, logger))),
       ...recordSinks.map((sink) => this.#attachRecords(sink, hub, this.#reportOn(sink, logger))),
     ];
+    if (early?.isIncomplete === true)
+      for (const { report } of this.#attached) report('log sink has missed records from before its start', {});
+    early?.release();
   }
 
   /** Resolves when every sink has written its records and is closed, or has timed out. Never rejects. */
@@ -63,6 +72,8 @@ export class BoundSinks {
     const output = this.#createPacedOutput(report, ([line, level]: readonly [string, RecordLevel]) =>
       sink.write(line, level),
     );
+    for (const item of this.#deps.early?.lines ?? [])
+      if (rankOf(item[1]) >= rankOf(sink.level ?? 'trace')) output.push(item);
     const detach = hub.addSink({ ...levelOf(sink), write: (line, level) => output.push([line, level]) });
     return { sink, report, detach, flushed: () => output.waitUntilFlushed() };
   }
@@ -70,6 +81,8 @@ export class BoundSinks {
   #attachRecords(sink: RecordSink, hub: LogHub, report: Report): Attached {
     const output = this.#createPacedOutput(report, (record: PublishedRecord) => sink.write(record));
     const { firstSequence } = sink;
+    for (const record of this.#deps.early?.records ?? [])
+      if (record.sequence >= (firstSequence ?? 0)) output.push(record);
     const detach = hub.addRecordSink({
       ...levelOf(sink),
       ...(firstSequence === undefined ? {} : { firstSequence }),

@@ -132,7 +132,7 @@ describe('Lifecycle', () => {
   test('refuses a component whose phase would never come', async () => {
     const { part } = recorder();
     await expect(lifecycle([part('a', 'wrok' as Phase)]).start()).rejects.toThrow(
-      'the phase of a must be one of storage',
+      'the phase of a must be one of log, storage',
     );
   });
 

@@ -42,7 +42,9 @@ export class Lifecycle {
     if (misplaced !== undefined) throw new Error(`the phase of ${misplaced.name} must be one of ${PHASES.join(', ')}`);
     for (const phase of PHASES) {
       this.#startAbort.signal.throwIfAborted();
-      const results = await Promise.allSettled(this.#of(phase).map((part) => this.#startPart(part)));
+      const parts = this.#of(phase);
+      if (parts.length === 0) continue;
+      const results = await Promise.allSettled(parts.map((part) => this.#startPart(part)));
       const failure = results.find((result) => result.status === 'rejected');
       if (failure !== undefined) {
         await this.stop();

@@ -1,5 +1,5 @@
-/** The order in which an agent's components start. They stop in reverse order. */
-export const PHASES = ['storage', 'membership', 'work', 'listen'] as const;
+/** The order in which an agent's components start. They stop in reverse order, so the log gets the last records of all others. */
+export const PHASES = ['log', 'storage', 'membership', 'work', 'listen'] as const;
 
 export type Phase = (typeof PHASES)[number];
 

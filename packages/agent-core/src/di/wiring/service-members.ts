@@ -35,6 +35,7 @@ const INTERFACES = {
   Logger: 'name trace debug info warn error isEnabled named with',
   LogHub:
     'level setLevel logger addSink addRecordSink openQueue nextSequence formats loggerLevels setLoggerLevel clearLoggerLevel subscribe subscribers',
+  LogStream: 'logger hub history handler close',
   Membership: 'local members pruned join forceLeave leave keyring localKeys rttMs suspicions stats onDidChange',
   Metrics: 'incrCounter setGauge addSample',
   MetricsReader: 'latest cumulative',
