@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export { createAcl } from './standalone/create-acl.js';
-export type { AccessControl } from './standalone/create-acl.js';
+export type { AccessControl, AccessControlOptions } from './standalone/create-acl.js';
 export type { CreateAclOptions, PolicyCompiler } from './standalone/policy-compiler.js';
 export type { AclMiddleware, AclMiddlewareOptions } from './standalone/middleware.js';
 export type { Permissions } from './standalone/permissions.js';

@@ -1,2 +1,9 @@
 export { aclModule } from './module.js';
-export { DefaultTokenResolver, TokenResolver, TokenResolverOptions } from './tokens.js';
+export {
+  AccessControl,
+  AccessControlOptions,
+  DefaultAccessControl,
+  DefaultTokenResolver,
+  TokenResolver,
+  TokenResolverOptions,
+} from './tokens.js';

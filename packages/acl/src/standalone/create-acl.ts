@@ -25,6 +25,12 @@ export interface AccessControl<Resources extends ResourceDefinitions = ResourceD
   ): AclMiddleware<Request>;
 }
 
+/** The arguments of {@link createAcl} as one value, for a container. */
+export interface AccessControlOptions<Resources extends ResourceDefinitions = ResourceDefinitions>
+  extends CreateAclOptions {
+  readonly resources: Resources & Consistent<Resources>;
+}
+
 /**
  * Declares kinds of resources and their capabilities, and returns access control for them.
  * @example createAcl({ invoice: { capabilities: ['view', 'approve'], policies: { read: ['view'] } } })

@@ -2,6 +2,7 @@ export { schedulerModule } from './module.js';
 export {
   BatchScheduler,
   DefaultWorkerPool,
+  DefaultWorkPool,
   EvalBroker,
   EvalSource,
   JobGcInterval,
@@ -15,4 +16,6 @@ export {
   SystemScheduler,
   WorkerPool,
   WorkerPoolOptions,
+  WorkPool,
+  WorkPoolOptions,
 } from './tokens.js';

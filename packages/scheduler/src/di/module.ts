@@ -1,13 +1,15 @@
-import { Clock, many, Metrics, namedLogger, optional, provide, Random, Startable } from '@steppe/runtime/di';
-import { ContainerModule } from 'inversify';
+import { ambient, many, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
+import { ContainerModule, type ResolutionContext, type ServiceIdentifier } from 'inversify';
 import { EvalBroker as EvalBrokerImpl } from '../broker/eval-broker.js';
 import { BrokerEvalSource } from '../broker/broker-eval-source.js';
 import { builtInScheduler } from '../evaluation/built-in-scheduler.js';
 import { RegionScheduling as RegionSchedulingImpl } from '../leader/region-scheduling.js';
+import { createWorkPool } from '../pool/work-pool.js';
 import { WorkerPoolImpl } from '../worker/worker-pool.js';
 import {
   BatchScheduler,
   DefaultWorkerPool,
+  DefaultWorkPool,
   EvalBroker,
   EvalSource,
   JobGcInterval,
@@ -21,16 +23,38 @@ import {
   SystemScheduler,
   WorkerPool,
   WorkerPoolOptions,
+  WorkPool,
+  WorkPoolOptions,
 } from './tokens.js';
 
+const IDLE: Startable = { name: 'unused', phase: 'work', start: async () => undefined, stop: async () => undefined };
+
 /**
- * Binds the broker, the schedulers and the workers. The application binds `WorkerPoolOptions` and, if available,
- * `SchedulingStore`, `EvalSource` and `PlannerBackend`.
+ * Binds the work pool, which needs `WorkPoolOptions`, and Nomad's scheduling: the broker, the schedulers, and their workers, which need
+ * `WorkerPoolOptions`. A part whose options are not bound is not started.
  */
 export const schedulerModule = new ContainerModule(({ bind }) => {
   provide(
+    bind(DefaultWorkPool),
+    { ...ambient, options: WorkPoolOptions, logger: namedLogger('work_pool') },
+    ({ options, ...deps }) => {
+      const own = { ...options };
+      const { clock = deps.clock, random = deps.random, logger = deps.logger, metrics = deps.metrics } = own;
+      return createWorkPool({ ...own, clock, random, logger, metrics });
+    },
+  );
+  bind(WorkPool).toService(DefaultWorkPool);
+  const startWith = (options: ServiceIdentifier, create: (context: ResolutionContext) => Startable): void =>
+    void bind(Startable)
+      .toDynamicValue((context) => (context.get(options, { optional: true }) === undefined ? IDLE : create(context)))
+      .inSingletonScope();
+  startWith(WorkPoolOptions, (context) => {
+    const pool = context.get(WorkPool);
+    return { ...IDLE, name: 'work-pool', stop: ({ signal }) => pool.close({ signal }) };
+  });
+  provide(
     bind(EvalBroker),
-    { clock: Clock, random: Random, metrics: Metrics, store: optional(SchedulingStore) },
+    { ...ambient, store: optional(SchedulingStore) },
     ({ store, ...deps }) =>
       new EvalBrokerImpl(
         {},
@@ -44,10 +68,8 @@ export const schedulerModule = new ContainerModule(({ bind }) => {
       store: SchedulingStore,
       rejections: optional(PlanRejections),
       jobGcIntervalMs: optional(JobGcInterval),
-      clock: Clock,
-      random: Random,
+      ...ambient,
       logger: namedLogger('nomad'),
-      metrics: Metrics,
     },
     (deps) => new RegionSchedulingImpl(deps),
   );
@@ -57,7 +79,7 @@ export const schedulerModule = new ContainerModule(({ bind }) => {
     { token: SystemScheduler, type: 'system' },
     { token: SysbatchScheduler, type: 'sysbatch' },
   ] as const) {
-    provide(bind(token), { clock: Clock, random: Random }, (deps) => builtInScheduler(type, deps));
+    provide(bind(token), { clock: ambient.clock, random: ambient.random }, (deps) => builtInScheduler(type, deps));
     bind(SchedulerContribution).toService(token);
   }
   provide(
@@ -68,14 +90,12 @@ export const schedulerModule = new ContainerModule(({ bind }) => {
       broker: EvalBroker,
       link: optional(PlannerBackend),
       schedulers: many(SchedulerContribution),
-      clock: Clock,
-      random: Random,
+      ...ambient,
       logger: namedLogger('nomad.worker'),
-      metrics: Metrics,
     },
     ({ options, source, broker, ...deps }) =>
       new WorkerPoolImpl(options, { ...deps, source: source ?? new BrokerEvalSource({ broker, clock: deps.clock }) }),
   );
   bind(WorkerPool).toService(DefaultWorkerPool);
-  bind(Startable).toService(DefaultWorkerPool);
+  startWith(WorkerPoolOptions, (context) => context.get(DefaultWorkerPool));
 });

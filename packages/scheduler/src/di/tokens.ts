@@ -1,5 +1,23 @@
 import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
+import type * as pool from '../pool/index.js';
+
+// These tokens are symbols too. Only a constructor's type lets an expression such as `WorkPool<Payload, Result>` take type arguments.
+export type WorkPool<Payload = unknown, Result = unknown> = pool.WorkPool<Payload, Result>;
+/** The result of `createWorkPool`. `WorkPool<Payload, Result>` is the same token with these types. */
+export const WorkPool = token('@steppe/scheduler/WorkPool') as abstract new <Payload, Result>() => WorkPool<
+  Payload,
+  Result
+>;
+
+/** The built-in work pool, for wrapping. */
+export const DefaultWorkPool = token('@steppe/scheduler/DefaultWorkPool') as typeof WorkPool;
+
+export type WorkPoolOptions<Payload = unknown, Result = unknown> = pool.WorkPoolOptions<Payload, Result>;
+export const WorkPoolOptions = token('@steppe/scheduler/WorkPoolOptions') as abstract new <
+  Payload,
+  Result,
+>() => WorkPoolOptions<Payload, Result>;
 
 /** Queue of evaluations waiting for workers, on the leader. */
 export type EvalBroker = core.EvalBroker;
