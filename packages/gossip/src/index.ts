@@ -3,13 +3,12 @@
  * @packageDocumentation
  */
 export { createMember } from './create-member.js';
-export type { CreateMemberOptions } from './create-member.js';
+export type { GossipPoolOptions } from './membership/pool-options.js';
 export type { PoolMember } from './membership/pool-member.js';
 export type { Member } from '@steppe/values/internal';
 
 export type { JoinResult, Membership } from './membership/membership.js';
 export { GossipPool } from './membership/gossip-pool.js';
-export type { GossipPoolDeps, GossipPoolOptions } from './membership/gossip-pool.js';
 export type { Resolver } from './membership/resolver.js';
 export type {
   KeyOperations,
@@ -50,7 +49,7 @@ export type { WireRejection, WireRejectionReason } from './wire/wire-rejection.j
 export type { NodeVersions, PacketMessage, StreamMessage } from './wire/memberlist-message.js';
 
 export { Serf } from './serf/serf.js';
-export type { SerfJoinOptions, SerfJoinResult } from './serf/serf.js';
+export type { SerfJoinOptions, SerfJoinResult, SerfStartOptions } from './serf/serf.js';
 export type { SerfDeps } from './serf/serf-parts.js';
 export type { MemberGuard } from './serf/serf-delegate.js';
 export type { SerfOptions, SerfTiming } from './serf/options.js';

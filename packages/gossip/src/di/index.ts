@@ -1,2 +1,9 @@
 export { gossipModule } from './module.js';
-export { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from './tokens.js';
+export {
+  DefaultMembership,
+  DefaultPoolMember,
+  GossipPoolOptions,
+  MemberGuard,
+  Membership,
+  PoolMember,
+} from './tokens.js';

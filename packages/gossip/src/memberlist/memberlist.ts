@@ -1,5 +1,5 @@
 import type { Clock, Logger, Metrics, Random, Timer } from '@steppe/runtime';
-import { rateLimitedLogger } from '@steppe/runtime/internal';
+import { FairSemaphore, mapLimit, onAbort, rateLimitedLogger } from '@steppe/runtime/internal';
 import { gossipError } from '../errors.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
 import { GOSSIP_METRICS } from '../metrics.js';
@@ -47,6 +47,8 @@ export interface MemberlistDeps {
 
 const DEFAULT_PACKET_BYTES = 1400;
 const DEFAULT_MAX_NODES = 16_384;
+/** Each exchange holds a connection and a copy of the state. One long list of addresses leaves room for other joins. */
+const JOIN_EXCHANGES = { total: 128, perJoin: 64 };
 
 export interface StartOptions {
   /**
@@ -97,6 +99,8 @@ export class Memberlist {
   readonly #timers = new Map<string, Timer>();
   /** Callbacks that cancel pending calls of `updateMeta` and `leave`. */
   readonly #waits = new Set<() => void>();
+  readonly #exchanges = new FairSemaphore([JOIN_EXCHANGES.total]);
+  #joins = 0;
   #state: 'new' | 'running' | 'stopped' = 'new';
   #running: Running | undefined;
 
@@ -210,7 +214,7 @@ export class Memberlist {
   }
 
   /**
-   * Exchanges state with each address. Returns the results in the order of the addresses and never rejects.
+   * Exchanges state with each address, 64 at a time. Returns the results in the order of the addresses and never rejects.
    * @param options.signal - aborts the remaining exchanges, whose results then contain its reason
    */
   async join(
@@ -218,12 +222,12 @@ export class Memberlist {
     { signal }: { readonly signal?: AbortSignal } = {},
   ): Promise<readonly JoinOutcome[]> {
     this.#parts();
-    return Promise.all(
-      addresses.map(async (address): Promise<JoinOutcome> => {
-        const error = await this.#joinOne(address, signal);
-        return error === undefined ? { address } : { address, error };
-      }),
-    );
+    this.#joins += 1;
+    const path = [`${this.#joins}`];
+    return mapLimit(addresses, JOIN_EXCHANGES.perJoin, async (address): Promise<JoinOutcome> => {
+      const error = await this.#exchanges.run(path, () => this.#joinOne(address, signal));
+      return error === undefined ? { address } : { address, error };
+    });
   }
 
   /**
@@ -380,15 +384,15 @@ export class Memberlist {
   /** @returns the error, if the join failed */
   #joinOne(address: GossipAddress, signal: AbortSignal | undefined): Promise<Error | undefined> {
     return new Promise((resolve) => {
-      if (signal?.aborted) {
-        resolve(signal.reason as Error);
+      if (signal?.aborted || this.#running === undefined) {
+        resolve((signal?.reason as Error | undefined) ?? notRunning());
         return;
       }
-      const giveUp = this.#parts().exchange.begin(address, true, (error) => {
-        signal?.removeEventListener('abort', giveUp);
+      const giveUp = this.#running.exchange.begin(address, true, (error) => {
+        unsubscribe();
         resolve(signal?.aborted ? (signal.reason as Error) : error);
       });
-      signal?.addEventListener('abort', giveUp, { once: true });
+      const unsubscribe = onAbort(signal, giveUp);
     });
   }
 

@@ -20,7 +20,7 @@ import type { NodeRecord } from './node-table.js';
 import type { MemberlistTiming } from './options.js';
 import { Suspicion, suspicionBounds, type SuspicionBounds, type SuspicionOutcome } from './suspicion.js';
 
-const MAX_NAME_BYTES = 128;
+export const MAX_NAME_BYTES = 128;
 /** Number of past suspicions remembered per node. */
 const MAX_PAST_SUSPICIONS = 16;
 

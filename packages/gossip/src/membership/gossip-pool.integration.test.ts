@@ -1,14 +1,17 @@
 import { afterEach, describe, expect, jest, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
-import { noMetrics, SystemClock, SystemRandom } from '@steppe/runtime';
+import { noMetrics } from '@steppe/runtime';
 import { closedPort, eventually, ownLoopbackHost, RecordingLogger } from '@steppe/testing';
 import { createSocket } from 'node:dgram';
 import { createServer, type AddressInfo } from 'node:net';
+import { createMember } from '../create-member.js';
 import { LOCAL_TIMING } from '../memberlist/options.js';
-import { GossipPool, type GossipPoolDeps, type GossipPoolOptions } from './gossip-pool.js';
+import { GossipPool } from './gossip-pool.js';
+import type { PoolMember } from './pool-member.js';
+import type { GossipPoolOptions } from './pool-options.js';
 
 const closed = await closedPort();
-const running: GossipPool[] = [];
+const running: PoolMember[] = [];
 afterEach(async () => {
   await Promise.all(running.splice(0).map((pool) => pool.stop()));
 });
@@ -20,14 +23,12 @@ const resolver = async (name: string): Promise<readonly string[]> => {
   throw new Error(`lookup ${name}: no such host`);
 };
 
-async function startPool(options: Partial<GossipPoolOptions> = {}, deps: Partial<GossipPoolDeps> = {}) {
+async function startPool(options: GossipPoolOptions = {}) {
   const logger = new RecordingLogger();
-  const pool = new GossipPool(
-    { name: 'a.global', host: '127.0.0.1', port: 0, tags: () => ({ role: 'nomad' }), timing: LOCAL_TIMING, ...options },
-    { clock: new SystemClock(), random: new SystemRandom(), logger, metrics: noMetrics, resolver, ...deps },
-  );
-  running.push(pool);
-  await pool.start();
+  const defaults = { name: 'a.global', tags: () => ({ role: 'nomad' }), timing: LOCAL_TIMING, rejoinSeeds: false };
+  const member = await createMember({ ...defaults, logger, resolver, ...options });
+  running.push(member);
+  const pool = Object.assign(new GossipPool(member), { port: member.serf.local().port, stop: () => member.stop() });
   return { pool, logger };
 }
 
@@ -89,7 +90,7 @@ describe('a pool with one member', () => {
 test('a pruned member is remembered as left until it returns', async () => {
   const { pool } = await startPool();
   const host = ownLoopbackHost();
-  const join = async (port: number): Promise<GossipPool> => {
+  const join = async (port: number) => {
     const other = await startPool({ name: 'b.global', host, port });
     await eventually(async () => {
       await other.pool.join([`127.0.0.1:${pool.port}`], { signal });
@@ -153,7 +154,7 @@ describe('joining', () => {
     const { pool: other } = await startPool({ name: 'b.global', tags: () => ({ role: 'web' }) });
     const memberGuard = ({ name, tags }: { readonly name: string; readonly tags: Readonly<Record<string, string>> }) =>
       tags['role'] === 'nomad' ? undefined : `member '${name}' is not a server`;
-    const { pool } = await startPool({}, { memberGuard });
+    const { pool } = await startPool({ memberGuard });
     const { joined, errors } = await pool.join([`127.0.0.1:${other.port}`], { signal });
     expect(joined).toBe(0);
     expect(errors).toEqual([expect.stringContaining("member 'b.global' is not a server")]);
@@ -214,7 +215,7 @@ test('a closed pool reads no datagrams', async () => {
   const socket = createSocket('udp4').unref();
   for (const name of ['closed', 'open']) {
     const metrics = { ...noMetrics, incrCounter: jest.fn() };
-    const { pool } = await startPool(name === 'closed' ? { closure: 'no key' } : {}, { metrics });
+    const { pool } = await startPool({ closure: name === 'closed' ? 'no key' : undefined, metrics });
     metrics.incrCounter.mockImplementation(() => readers.add(name));
     await new Promise((resolve) => socket.send('hello', pool.port, '127.0.0.1', resolve));
   }

@@ -1,4 +1,5 @@
 import { isIP, isIPv6 } from 'node:net';
+import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import type { Serf, SerfJoinOptions } from '../serf/serf.js';
@@ -17,6 +18,8 @@ interface JoinAddress {
 }
 
 const MAX_PORT = 65_535;
+const CONCURRENT_LOOKUPS = 16;
+const SHOWN_ERRORS = 10;
 
 /** Joins all addresses of the hosts, each given as `host` or `host:port`. */
 export async function joinHosts(
@@ -28,19 +31,26 @@ export async function joinHosts(
   const errors: string[] = [];
   const resolve = async (text: string): Promise<readonly GossipAddress[]> => {
     try {
+      options.signal?.throwIfAborted();
       return await resolveHost(serf, text, resolver);
     } catch (error) {
       errors.push(`failed to resolve ${text}: ${errorMessage(error)}`);
       return [];
     }
   };
-  const found = await Promise.all(hosts.map(resolve));
+  const found = await mapLimit(hosts, CONCURRENT_LOOKUPS, resolve);
   const { joined, failures } = await serf.join(found.flat(), options);
   for (const { address, error } of failures) {
     const hint = address.port === RPC_PORT ? ' (4647 is the RPC port of servers; gossip listens on 4648)' : '';
     errors.push(`failed to join ${joinHostPort(address.host, address.port)}: ${errorMessage(error)}${hint}`);
   }
   return { joined, errors };
+}
+
+/** The causes of a failed join, in a message of limited length. */
+export function summarizeErrors(errors: readonly string[], separator = '; '): string {
+  const more = errors.length > SHOWN_ERRORS ? [`and ${errors.length - SHOWN_ERRORS} more`] : [];
+  return [...errors.slice(0, SHOWN_ERRORS), ...more].join(separator) || 'no address to join';
 }
 
 /** The addresses of `host` or `host:port`. @throws if it is malformed or unknown */

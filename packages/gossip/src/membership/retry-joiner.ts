@@ -1,6 +1,7 @@
 import { errorMessage } from '@steppe/values';
 import { Backoff, type Clock, type Logger, type Phase, type Random, type Startable, type Timer } from '@steppe/runtime';
 import { gossipError } from '../errors.js';
+import { summarizeErrors } from './join-hosts.js';
 import type { Membership } from './membership.js';
 
 export interface RetryJoinerOptions {
@@ -55,7 +56,7 @@ export class RetryJoiner implements Startable {
     const { startJoin, retryJoin } = this.#options;
     if (startJoin.length > 0) {
       const { joined, errors } = await this.#join(startJoin);
-      if (joined === 0) throw gossipError({ code: 'GOSSIP_JOIN_FAILED' }, errors.join('\n'));
+      if (joined === 0) throw gossipError({ code: 'GOSSIP_JOIN_FAILED' }, summarizeErrors(errors, '\n'));
       if (this.#hasMetOthers(joined)) this.#deps.logger.info('joined the pool', { contacts: joined });
     }
     if (retryJoin.length > 0) void this.#attempt(1);
@@ -87,14 +88,14 @@ export class RetryJoiner implements Startable {
       return;
     }
     if (retryMax > 0 && attempt >= retryMax) {
-      const message = `no server could be joined in ${attempt} attempts: ${outcome.errors.join('; ')}`;
+      const message = `no server could be joined in ${attempt} attempts: ${summarizeErrors(outcome.errors)}`;
       logger.error('max join retry exhausted, exiting', { attempts: attempt });
       onExhausted(gossipError({ code: 'GOSSIP_JOIN_FAILED' }, message));
       return;
     }
     const waitMs = this.#backoff.next();
     logger.warn('failed to join the pool, retrying', {
-      errors: outcome.errors.join('; '),
+      errors: summarizeErrors(outcome.errors),
       retry_ms: Math.round(waitMs),
     });
     this.#runAfter(waitMs, () => void this.#attempt(attempt + 1));
@@ -104,7 +105,7 @@ export class RetryJoiner implements Startable {
   #awaitOthers(attempt: number, errors: readonly string[]): void {
     const waitMs = this.#backoff.next();
     this.#deps.logger[attempt <= QUIET_ATTEMPTS ? 'info' : 'warn']('no other server answers yet, retrying', {
-      errors: errors.join('; '),
+      errors: summarizeErrors(errors),
       retry_ms: Math.round(waitMs),
     });
     this.#runAfter(waitMs, () => void this.#attempt(attempt + 1));

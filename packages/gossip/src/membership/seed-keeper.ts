@@ -13,7 +13,7 @@ interface SeedKeeperDeps {
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
-  readonly resolver?: Resolver;
+  readonly resolver?: Resolver | undefined;
   /** Tells a seed from another pool that has taken over its address. Without it, whoever answers is joined. */
   readonly listNodes?: NodeLister | undefined;
 }
@@ -68,7 +68,7 @@ export class SeedKeeper {
 
   /** Remembers the hosts of a successful join. */
   add(hosts: readonly string[]): void {
-    for (const host of hosts) {
+    for (const host of hosts.slice(-MAX_SEEDS)) {
       const seed: Seed = { addresses: [], names: this.#seeds.get(host)?.names ?? [], notBeforeMs: 0 };
       this.#seeds.delete(host);
       this.#seeds.set(host, seed);

@@ -8,7 +8,7 @@ import type { PoolMemberImpl } from './pool-member.js';
 interface SeedWait {
   /** 0 makes one attempt. */
   readonly waitMs: number;
-  readonly signal: AbortSignal | undefined;
+  readonly signals: readonly (AbortSignal | undefined)[];
   readonly clock: Clock;
   readonly random: Random;
   readonly logger: Logger;
@@ -16,7 +16,7 @@ interface SeedWait {
 
 const BACKOFF = { baseMs: 100, maxMs: 2_000 };
 
-/** Repeats a join until a seed answers. @throws GOSSIP_JOIN_FAILED, GOSSIP_NAME_TAKEN, or the reason of the signal */
+/** Repeats a join until a seed answers. @throws GOSSIP_JOIN_FAILED, GOSSIP_NAME_TAKEN, or the reason of a signal */
 export async function waitForSeed(member: PoolMemberImpl, seeds: readonly string[], wait: SeedWait): Promise<void> {
   const { waitMs, clock, random, logger } = wait;
   // Waiting does not cure a malformed address.
@@ -36,7 +36,7 @@ export async function waitForSeed(member: PoolMemberImpl, seeds: readonly string
     return gossipError({ code: 'GOSSIP_JOIN_FAILED' }, `no seed answered within ${waitMs} ms: ${causes}`, lastError);
   };
   const timeoutMs = canWait ? waitMs : Number.POSITIVE_INFINITY;
-  await raceDeadline({ clock, timeoutMs, reason: expired, signals: [wait.signal] }, joinUntil);
+  await raceDeadline({ clock, timeoutMs, reason: expired, signals: wait.signals }, joinUntil);
 }
 
 function mayPass(error: unknown): boolean {

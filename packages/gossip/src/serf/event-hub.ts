@@ -33,8 +33,10 @@ export class EventHub {
   }
 
   /** Subscribes to every event. Exceptions of the listener are logged. @returns a function that unsubscribes it */
-  onEvent(listener: (event: SerfEvent) => void): () => void {
+  onEvent(listener: (event: SerfEvent) => void, backlog: readonly SerfEvent[] = []): () => void {
     this.#listeners.add(listener);
+    for (const event of backlog)
+      queueMicrotask(() => this.#tell(event, this.#listeners.has(listener) ? [listener] : []));
     return () => void this.#listeners.delete(listener);
   }
 
@@ -51,8 +53,8 @@ export class EventHub {
     this.#users.flush();
   }
 
-  #tell(event: SerfEvent): void {
-    for (const listener of this.#listeners) {
+  #tell(event: SerfEvent, listeners: Iterable<(event: SerfEvent) => void> = this.#listeners): void {
+    for (const listener of listeners) {
       try {
         listener(event);
       } catch (error) {

@@ -79,6 +79,3 @@ export const SERF_TIMING: SerfTiming = Object.freeze({
   memberCoalescing: OFF,
   userCoalescing: OFF,
 });
-
-/** The settings that Nomad servers use among themselves. */
-export const NOMAD_SERF_TIMING: SerfTiming = Object.freeze({ ...SERF_TIMING, reconnectTimeoutMs: 72 * HOUR_MS });

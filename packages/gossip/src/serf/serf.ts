@@ -17,6 +17,11 @@ import { Reconnector } from './reconnector.js';
 import type { EventLoss, SerfEvent } from './serf-event.js';
 import { assembleSerf, type SerfDeps, type SerfParts } from './serf-parts.js';
 
+export interface SerfStartOptions extends StartOptions {
+  /** Replaces the tags of the options, for tags that are not known before the start. */
+  readonly tags?: Readonly<Record<string, string>>;
+}
+
 export interface SerfJoinOptions {
   /** Whether to ignore events that the pool had before the join. Default: the member's option, while it is alone. */
   readonly ignoreOldEvents?: boolean;
@@ -65,8 +70,9 @@ export class Serf {
    * Binds the transport and starts as a pool of one. With a snapshot, then looks for the previous pool.
    * @throws GOSSIP_LISTEN_FAILED; errors of the snapshot store; SERF_NOT_RUNNING if it has been started before
    */
-  async start(options: StartOptions = {}): Promise<void> {
+  async start(options: SerfStartOptions = {}): Promise<void> {
     if (this.#state !== 'new') throw notRunning();
+    if (options.tags !== undefined) this.#meta = encodeTags(options.tags);
     const { snapshot, memberlist, timing, reaper, broadcasts, table } = this.#parts;
     const previous = await snapshot?.open();
     if (previous !== undefined) this.#restore(previous);
@@ -212,9 +218,13 @@ export class Serf {
     return this.#parts.queries.ask(name, payload, options);
   }
 
-  /** Subscribes to every event. Exceptions of the listener are logged. @returns a function that unsubscribes it */
-  onEvent(listener: (event: SerfEvent) => void): () => void {
-    return this.#parts.hub.onEvent(listener);
+  /**
+   * Subscribes to every event. Exceptions of the listener are logged.
+   * @param backlog - earlier events, which the listener gets in a microtask
+   * @returns a function that unsubscribes it
+   */
+  onEvent(listener: (event: SerfEvent) => void, backlog: readonly SerfEvent[] = []): () => void {
+    return this.#parts.hub.onEvent(listener, backlog);
   }
 
   /**
@@ -364,5 +374,8 @@ export class Serf {
 }
 
 function notRunning(): Error {
-  return gossipError({ code: 'SERF_NOT_RUNNING' }, 'serf is not running');
+  return gossipError(
+    { code: 'SERF_NOT_RUNNING' },
+    'the member is not running: it has not been started, or it has left or stopped',
+  );
 }

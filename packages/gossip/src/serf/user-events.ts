@@ -8,7 +8,7 @@ import type { LamportClock } from './lamport-clock.js';
 import { LamportWindow } from './lamport-window.js';
 import type { UserEvent } from './serf-event.js';
 
-const SLOTS = 512;
+export const EVENT_SLOTS = 512;
 const MAX_PER_TIME = 128;
 /** serf agents refuse to start with a higher limit. */
 const LARGEST_LIMIT_BYTES = 9216;
@@ -43,7 +43,7 @@ export interface UserEventsDeps {
 export class UserEvents {
   readonly #options: UserEventsOptions;
   readonly #deps: UserEventsDeps;
-  readonly #seen = new LamportWindow<EventItem>({ size: SLOTS, maxPerTime: MAX_PER_TIME, same: sameEvent });
+  readonly #seen = new LamportWindow<EventItem>({ size: EVENT_SLOTS, maxPerTime: MAX_PER_TIME, same: sameEvent });
   readonly #ledger: EventLedger;
   readonly #createdMs: number;
 
@@ -119,7 +119,7 @@ export class UserEvents {
   }
 
   #expire(): void {
-    this.#ledger.expireBefore(this.#deps.lamport.time - SLOTS);
+    this.#ledger.expireBefore(this.#deps.lamport.time - EVENT_SLOTS);
   }
 
   #accept({ lTime, name, payload, coalesce }: UserEventMessage, sentMs = this.#deps.clock.monotonic()): boolean {

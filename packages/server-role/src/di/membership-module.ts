@@ -19,7 +19,7 @@ import { AgentConfig } from '@steppe/config/di';
 import { CLOSED_PORTS_TAG, INNER_ADDRESS_TAG, INSTALLED_VERSION, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
 import { isPublicAddress } from '@steppe/values/internal';
 import { RetryJoiner, serverTags } from '@steppe/gossip';
-import { DefaultMembership, GossipPoolOptions, MemberGuard, Membership } from '@steppe/gossip/di';
+import { GossipPoolOptions, MemberGuard, Membership, PoolMember } from '@steppe/gossip/di';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, provide, Random, Startable, token } from '@steppe/runtime/di';
 import { StateStore } from '@steppe/state/di';
@@ -36,6 +36,9 @@ import { memberGuard } from '../membership/member-guard.js';
 import { RemovedServers } from '../membership/removed-servers.js';
 import { resolvingMembership } from '../membership/resolving-membership.js';
 
+/** Nomad keeps a failed server for three days. */
+const RECONNECT_TIMEOUT_MS = 72 * 3_600_000;
+
 const KeyGuard = token<NonNullable<GossipPoolOptions['keyGuard']>>('@steppe/server-role/KeyGuard');
 
 /** This server in the gossip pool. */
@@ -49,8 +52,15 @@ export const membershipModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(GossipPoolOptions),
-    { config: AgentConfig, identity: AgentIdentity, addresses: AgentAddresses, hold: IdentityHold, keyGuard: KeyGuard },
-    ({ config, identity, addresses, hold, keyGuard }) => {
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      addresses: AgentAddresses,
+      hold: IdentityHold,
+      keyGuard: KeyGuard,
+      logger: namedLogger('nomad'),
+    },
+    ({ config, identity, addresses, hold, keyGuard, logger }) => {
       const { server, ports } = config;
       const isAlone = staysAlone(config);
       if (lacksClusterKey(config)) throw new Error(NO_CLUSTER_KEY);
@@ -80,7 +90,15 @@ export const membershipModule = new ContainerModule(({ bind }) => {
           ...(advertisesOuter ? { [INNER_ADDRESS_TAG]: config.addresses.serf } : {}),
           ...(config.closePorts ? { [CLOSED_PORTS_TAG]: '1' } : {}),
         }),
-        timing: gossipTiming(server.gossipProfile),
+        timing: { ...gossipTiming(server.gossipProfile), reconnectTimeoutMs: RECONNECT_TIMEOUT_MS },
+        // A server that leaves loses its vote, so the agent leaves only if it is configured or told to.
+        leaveOnStop: false,
+        // The snapshot and the retry joiner find the pool again, and a removed server must stay out.
+        rejoinSeeds: false,
+        // `lacksClusterKey` has decided whether this server may run without a key.
+        insecure: true,
+        logger,
+        onError: (error) => logger.debug('the gossip pool reports an error', { error }),
         rejoinAfterLeave: server.rejoinAfterLeave,
         keyGuard,
         closure: isAlone ? NO_CLUSTER_KEY : undefined,
@@ -180,14 +198,15 @@ export const membershipModule = new ContainerModule(({ bind }) => {
   );
   provide(
     bind(Startable),
-    { installed: InstalledVersion, pool: DefaultMembership, logger: namedLogger('nomad') },
-    ({ installed, pool, logger }): Startable => ({
+    { installed: InstalledVersion, member: PoolMember, logger: namedLogger('nomad') },
+    ({ installed, member, logger }): Startable => ({
       name: 'tag of the installed version',
       phase: 'work',
       start: async () =>
         installed.onDidChange((other) => {
-          pool
-            .setExtraTags(other === undefined ? {} : { [INSTALLED_VERSION.tag]: other })
+          const { [INSTALLED_VERSION.tag]: _earlier, ...tags } = member.serf.local().tags;
+          member
+            .setTags(other === undefined ? tags : { ...tags, [INSTALLED_VERSION.tag]: other })
             .catch((error: unknown) => logger.debug('failed to announce the installed version', { error }));
         }),
       stop: () => Promise.resolve(),
