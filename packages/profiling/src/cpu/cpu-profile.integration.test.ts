@@ -163,9 +163,9 @@ describe('CPU samples', () => {
     });
     expect(shown).toEqual([
       '5: (garbage collector) :0',
-      '6: (anonymous) src/a b.ts:12 < outer src/a b.ts:10',
-      '3: (anonymous) src/a b.ts:14 < outer src/a b.ts:10',
-      '1: (anonymous) src/a b.ts:10 < outer src/a b.ts:10',
+      '6: (anonymous a b.ts:10) src/a b.ts:12 < outer src/a b.ts:10',
+      '3: (anonymous a b.ts:10) src/a b.ts:14 < outer src/a b.ts:10',
+      '1: (anonymous a b.ts:10) src/a b.ts:10 < outer src/a b.ts:10',
       '2: map :0 < outer src/a b.ts:10',
     ]);
   });

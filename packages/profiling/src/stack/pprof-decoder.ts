@@ -41,7 +41,10 @@ function stackProfileOf(profile: Profile): StackProfile {
         : line.map(({ functionId, line: number }): Frame => {
             const found = functions.get(Number(functionId));
             if (found === undefined) throw new Error(`missing function ${functionId}`);
-            return { functionName: text(found.name), file: text(found.filename), line: Number(number) };
+            const [name, file] = [text(found.name), text(found.filename)];
+            // The encoder appends the file to a name that several functions have.
+            const functionName = name.endsWith(` ${file}`) ? name.slice(0, -file.length - 1) : name;
+            return { functionName, file, line: Number(number) };
           }),
     ]),
   );

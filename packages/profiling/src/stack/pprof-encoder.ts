@@ -31,12 +31,15 @@ class PprofEncoder {
   readonly #locations: Location[] = [];
   readonly #functionIds = new Map<string, number>();
   readonly #functions: PprofFunction[] = [];
+  readonly #namesakes = new Map<string, { readonly entry: PprofFunction; readonly file: string }[]>();
 
   encode(profile: StackProfile): Uint8Array {
     const { defaultSampleType } = profile;
+    const sample = profile.samples.map((each) => this.#sample(each));
+    this.#qualifyNamesakes();
     return new Profile({
       sampleType: profile.sampleTypes.map((type) => this.#valueType(type)),
-      sample: profile.samples.map((sample) => this.#sample(sample)),
+      sample,
       mapping: [
         new Mapping({
           id: 1,
@@ -89,7 +92,23 @@ class PprofEncoder {
     const id = this.#functions.length + 1;
     const name = this.#strings.dedup(functionName);
     this.#functionIds.set(key, id);
-    this.#functions.push(new PprofFunction({ id, name, systemName: name, filename: this.#strings.dedup(file) }));
+    // `go tool pprof` takes a name that equals its system name for C++, and cuts out what stands in brackets.
+    const systemName = /[<>[\]]|::/.test(functionName) ? 0 : name;
+    const entry = new PprofFunction({ id, name, systemName, filename: this.#strings.dedup(file) });
+    this.#functions.push(entry);
+    const namesakes = this.#namesakes.get(functionName) ?? [];
+    namesakes.push({ entry, file });
+    this.#namesakes.set(functionName, namesakes);
     return id;
+  }
+
+  /** `go tool pprof` has one row for each name, so functions of the same name get their files appended. */
+  #qualifyNamesakes(): void {
+    for (const [functionName, namesakes] of this.#namesakes) {
+      if (namesakes.length === 1) continue;
+      for (const { entry, file } of namesakes) {
+        if (file !== '') entry.name = this.#strings.dedup(`${functionName} ${file}`);
+      }
+    }
   }
 }

@@ -1,4 +1,5 @@
 import { decode } from '@jridgewell/sourcemap-codec';
+import { runSync, type Steps } from '@steppe/runtime/internal';
 
 /** The part of a source map that is used; positions are 0-based. */
 export interface SourceMapLookup {
@@ -7,44 +8,41 @@ export interface SourceMapLookup {
 
 /** A character that is not a base64 digit or a separator, or a number of more than six digits. */
 const INVALID = /[^A-Za-z0-9+/,;]|[g-z0-9+/]{6}/;
-const NO_SOURCE = -1;
+/** The characters of the mappings that one step decodes, in about a millisecond. */
+const STEP_CHARACTERS = 8_192;
+/** An entry has a generated column, and the indexes of its source, its original line and its name. */
+const FIELDS = 4;
+const NONE = -1;
 
 /** The parts of a source map (revision 3) that are used here. */
 interface RawSourceMap {
   readonly version: number;
   readonly sources: readonly (string | null)[];
+  readonly names?: readonly string[];
   readonly sourceRoot?: string;
   readonly mappings: string;
 }
 
-/** The decoded entries. */
-interface Entries {
+export interface DecodedMap {
+  readonly sources: readonly string[];
+  readonly names: readonly string[];
   /** Index of the first entry of each generated line, followed by the total number of entries. */
   readonly starts: readonly number[];
-  readonly columns: Int32Array;
-  readonly sources: Int32Array;
-  readonly lines: Int32Array;
+  readonly entries: Int32Array;
 }
 
-/** A source map without names that takes only a few bytes per entry, because a bundle has a hundred thousand of them. */
+/** A source map that takes only a few bytes per entry, because a bundle has a hundred thousand of them. */
 export class SourceMap implements SourceMapLookup {
-  readonly #sources: readonly string[];
-  readonly #entries: Entries;
+  readonly #map: DecodedMap;
 
   /** @param url - URL of the map; sources are relative to it. @throws an `Error` if the text is not a source map */
-  constructor(text: string, url: string) {
-    const map = JSON.parse(text) as RawSourceMap;
-    if (map.version !== 3 || !Array.isArray(map.sources) || typeof map.mappings !== 'string') {
-      throw new Error('not a source map of revision 3');
-    }
-    const base = new URL(map.sourceRoot ?? '', url);
-    this.#sources = map.sources.map((source) => new URL(source ?? '', base).href);
-    this.#entries = decodeEntries(map.mappings);
+  constructor(map: string | DecodedMap, url: string) {
+    this.#map = typeof map === 'string' ? runSync(decodeMap(map, url)) : map;
   }
 
   /** The entry at a 0-based position or the last one before it, possibly in an earlier line; empty if there is none. */
   findEntry(line: number, column: number): object {
-    const { starts, columns, sources, lines } = this.#entries;
+    const { starts, entries, sources, names } = this.#map;
     let generatedLine = Math.min(line, starts.length - 2);
     if (generatedLine < 0) return {};
     let low = starts[generatedLine] ?? 0;
@@ -52,48 +50,69 @@ export class SourceMap implements SourceMapLookup {
     // Finds the first entry after the position.
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((columns[middle] ?? 0) <= column) low = middle + 1;
+      if ((entries[middle * FIELDS] ?? 0) <= column) low = middle + 1;
       else high = middle;
     }
-    const index = low - 1;
-    const originalSource = this.#sources[sources[index] ?? NO_SOURCE];
+    if (low === 0) return {};
+    const [generatedColumn, source = NONE, originalLine, name = NONE] = entries.subarray(
+      (low - 1) * FIELDS,
+      low * FIELDS,
+    );
+    const originalSource = sources[source];
     if (originalSource === undefined) return {};
-    while ((starts[generatedLine] ?? 0) > index) generatedLine -= 1;
-    return { generatedLine, originalSource, originalLine: lines[index] };
+    while ((starts[generatedLine] ?? 0) >= low) generatedLine -= 1;
+    const entry = { generatedLine, originalSource, originalLine };
+    return name === NONE ? entry : { ...entry, generatedColumn, name: names[name] };
   }
 }
 
 /**
- * Decodes one line at a time into typed arrays. The library's arrays for a whole map take eight times the memory.
- * @throws an `Error` for an invalid base64 digit or a number that is too large
+ * Decodes a piece at a time into a typed array. The library's arrays for a whole map take eight times the memory.
+ * @throws an `Error` if the text is not a source map
  */
-function decodeEntries(mappings: string): Entries {
-  const invalidAt = mappings.search(INVALID);
-  if (invalidAt !== -1) throw new Error(`invalid mappings at ${invalidAt}`);
-  const encodedLines = mappings.split(';');
-  let capacity = encodedLines.length;
-  for (let at = mappings.indexOf(','); at !== -1; at = mappings.indexOf(',', at + 1)) capacity += 1;
-  const entries = {
-    starts: [0],
-    columns: new Int32Array(capacity),
-    sources: new Int32Array(capacity),
-    lines: new Int32Array(capacity),
-  };
-  let count = 0;
-  let baseSource = 0;
-  let baseLine = 0;
-  for (const encoded of encodedLines) {
-    // Sources and lines are deltas that continue across lines. The appended segment of zeros yields their sums.
-    const [segments = [], sums] = decode(`${encoded};AAAA`);
-    for (const segment of segments) {
-      entries.columns[count] = segment[0];
-      entries.sources[count] = segment.length === 1 ? NO_SOURCE : baseSource + segment[1];
-      entries.lines[count] = baseLine + (segment[2] ?? 0);
-      count += 1;
-    }
-    baseSource += sums?.[0]?.[1] ?? 0;
-    baseLine += sums?.[0]?.[2] ?? 0;
-    entries.starts.push(count);
+export function* decodeMap(text: string, url: string): Steps<DecodedMap> {
+  const { version, sources: paths, names = [], sourceRoot = '', mappings } = JSON.parse(text) as RawSourceMap;
+  if (version !== 3 || !Array.isArray(paths) || typeof mappings !== 'string') {
+    throw new Error('not a source map of revision 3');
   }
-  return entries;
+  yield;
+  const base = new URL(sourceRoot === '' || sourceRoot.endsWith('/') ? sourceRoot : `${sourceRoot}/`, url);
+  const sources = paths.map((path: string | null) => new URL(path ?? '', base).href);
+  const starts = [0];
+  const pieces: Int32Array[] = [];
+  let count = 0;
+  let sums = { column: 0, source: 0, line: 0, name: 0 };
+  for (let from = 0, to = 0; from < mappings.length; from = to) {
+    yield;
+    to = Math.min(from + STEP_CHARACTERS, mappings.length);
+    while (to < mappings.length && mappings[to] !== ',' && mappings[to] !== ';') to += 1;
+    const piece = mappings.slice(mappings[from] === ',' ? from + 1 : from, to);
+    if (INVALID.test(piece)) throw new Error(`invalid mappings at ${from + piece.search(INVALID)}`);
+    // The fields are deltas that continue in the next piece. The appended segment of zeros yields their sums.
+    const lines = decode(`${piece};AAAAA`);
+    const [, source = 0, line = 0, , name = 0] = lines.pop()?.[0] ?? [];
+    const fields: number[] = [];
+    for (const [at, segments] of lines.entries()) {
+      if (at > 0) starts.push(count);
+      for (const segment of segments) {
+        fields.push(
+          (at === 0 ? sums.column : 0) + segment[0],
+          segment.length === 1 ? NONE : sums.source + segment[1],
+          sums.line + (segment[2] ?? 0),
+          segment.length === 5 ? sums.name + segment[4] : NONE,
+        );
+      }
+      count += segments.length;
+    }
+    pieces.push(Int32Array.from(fields));
+    const column = lines.at(-1)?.length === 0 ? 0 : (fields.at(-FIELDS) ?? 0);
+    sums = { column, source: sums.source + source, line: sums.line + line, name: sums.name + name };
+  }
+  const entries = new Int32Array(count * FIELDS);
+  let offset = 0;
+  for (const piece of pieces) {
+    entries.set(piece, offset);
+    offset += piece.length;
+  }
+  return { sources, names, starts: [...starts, count], entries };
 }

@@ -56,6 +56,16 @@ describe('SourcePositions', () => {
     ]);
   });
 
+  test('names an anonymous function by its first line, also in the frame of a call', () => {
+    const positions = new SourcePositions({ findSourceMap });
+    const anonymous = { ...FUNCTION, functionName: '' };
+    expect(positions.frameAt(anonymous, 6)).toMatchObject({ functionName: '(anonymous a.ts:41)', line: 51 });
+    const call = { ...anonymous, lineNumber: 5, start: FUNCTION };
+    expect(positions.frameOf(call)).toMatchObject({ functionName: '(anonymous a.ts:41)', line: 51 });
+    const minified = { ...anonymous, url: '/b.min.js', columnNumber: 900 };
+    expect(positions.frameOf(minified).functionName).toBe('(anonymous b.min.js:5:901)');
+  });
+
   test('leaves entries without a source and native code unchanged', () => {
     const positions = new SourcePositions({ findSourceMap: () => ({ findEntry: () => ({}) }) });
     expect(positions.frameOf(FUNCTION).file).toBe('/app/dist/a.js');

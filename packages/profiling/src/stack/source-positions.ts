@@ -1,5 +1,8 @@
+import type { Steps } from '@steppe/runtime/internal';
 import { findSourceMap } from 'node:module';
+import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { runInSlices } from './run-in-slices.js';
 import { SourceMapFiles } from './source-map-files.js';
 import type { SourceMapLookup } from './source-map.js';
 import type { Frame } from './stack-profile.js';
@@ -10,6 +13,8 @@ export interface CallFrame {
   readonly url: string;
   readonly lineNumber: number;
   readonly columnNumber: number;
+  /** In a stack trace, the position above is that of the call, and this is the start of the function. */
+  readonly start?: { readonly lineNumber: number; readonly columnNumber: number };
 }
 
 export interface SourcePositionsOptions {
@@ -26,7 +31,16 @@ interface MapEntry {
   readonly generatedLine: number;
   readonly originalSource: string;
   readonly originalLine: number;
+  readonly generatedColumn?: number;
+  readonly name?: unknown;
 }
+
+/** What stands between a function's name and V8's position of it: nothing, as in `f(`, or `=`, `:` or ` = `. */
+const NAME_GAPS = [0, 1, 3];
+/** A column beyond this is in a minified script, whose lines do not tell functions apart. */
+const MINIFIED_COLUMN = 500;
+/** All users of a thread share the maps, which take megabytes. */
+const FILES = new SourceMapFiles();
 
 /**
  * Maps V8's positions to positions in the sources: TypeScript if there is a source map, paths instead of URLs, and 1-based
@@ -41,13 +55,16 @@ export class SourcePositions {
     this.#findSourceMap = options.findSourceMap ?? anySourceMap();
   }
 
-  /** The first line of a function. */
+  /** The first line of a function, or the line of a call. An anonymous function is named by its file and first line. */
   frameOf(callFrame: CallFrame): Frame {
-    const functionName = callFrame.functionName || '(anonymous)';
-    const { url, lineNumber, columnNumber } = callFrame;
-    if (url === '') return { functionName, file: '', line: 0 };
-    const entry = this.#entry(url, lineNumber, columnNumber);
-    return { functionName, ...(entry ?? { file: this.#pathOf(url), line: lineNumber + 1 }) };
+    const { functionName, url, start } = callFrame;
+    if (url === '') return { functionName: functionName || '(anonymous)', file: '', line: 0 };
+    const place = this.#placeOf(url, callFrame);
+    if (functionName !== '') return { functionName: this.#originalName(callFrame) ?? functionName, ...place };
+    const { file, line } = start === undefined ? place : this.#placeOf(url, start);
+    const { columnNumber } = start ?? callFrame;
+    const column = columnNumber > MINIFIED_COLUMN && file === this.#pathOf(url) ? `:${columnNumber + 1}` : '';
+    return { functionName: `(anonymous ${basename(file)}:${line}${column})`, ...place };
   }
 
   /**
@@ -63,6 +80,22 @@ export class SourcePositions {
     const place = entry ?? { file: this.#pathOf(url), line };
     const isWithin = place.file === beginning.file && place.line >= beginning.line;
     return isWithin ? { functionName: beginning.functionName, ...place } : beginning;
+  }
+
+  #placeOf(url: string, { lineNumber, columnNumber }: NonNullable<CallFrame['start']>): { file: string; line: number } {
+    return this.#entry(url, lineNumber, columnNumber) ?? { file: this.#pathOf(url), line: lineNumber + 1 };
+  }
+
+  /** The name that a bundler has changed. V8 places a function at its parameters, which follow the name. */
+  #originalName({ functionName, url, lineNumber, columnNumber, start }: CallFrame): string | undefined {
+    const map = start === undefined ? this.#findSourceMap(url) : undefined;
+    for (const gap of NAME_GAPS) {
+      const column = columnNumber - gap - functionName.length;
+      const entry = column < 0 ? undefined : map?.findEntry(lineNumber, column);
+      if (!isMapEntry(entry) || entry.generatedLine !== lineNumber || entry.generatedColumn !== column) continue;
+      if (typeof entry.name === 'string') return entry.name;
+    }
+    return undefined;
   }
 
   #entry(url: string, line: number, column: number, sameLine = false): { file: string; line: number } | undefined {
@@ -86,8 +119,19 @@ export class SourcePositions {
 
 /** Finds the maps that Node.js has loaded, and reads the others from their files. */
 export function anySourceMap(): (url: string) => SourceMapLookup | undefined {
-  const files = new SourceMapFiles();
-  return (url) => findSourceMap(url) ?? files.find(url);
+  return (url) => findSourceMap(url) ?? FILES.find(url);
+}
+
+/** Reads the source maps of these frames without blocking the event loop, as the first `frameOf` otherwise does. */
+export function loadSourceMaps(callFrames: Iterable<Pick<CallFrame, 'url'>>): Promise<void> {
+  return runInSlices(loadInSteps(new Set(Array.from(callFrames, ({ url }) => url))));
+}
+
+export function* loadInSteps(urls: Iterable<string>): Steps<void> {
+  for (const url of urls) {
+    yield* FILES.findInSteps(url);
+    yield;
+  }
 }
 
 function isMapEntry(entry: object | undefined): entry is MapEntry {
