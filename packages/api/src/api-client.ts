@@ -1,3 +1,4 @@
+import { closing } from './closing.js';
 import { ConnectionFailed, parseResponse, UnexpectedResponse } from './errors.js';
 import { fetchTransport } from './fetch-transport.js';
 import { readJsonValues } from './json-values.js';
@@ -204,7 +205,10 @@ export class ApiClient {
     const request = this.#request(method, path, options);
     return withRetries(request, this.#options.retries ?? DEFAULT_RETRIES, async () => {
       const { status, header, body } = await this.#transport.send(request);
-      const response = { status, header, body: readWholeBody(body, request.signal) };
+      const whole = closing(readWholeBody(body, request.signal), () =>
+        (body as Partial<AsyncIterator<Uint8Array>>).return?.(),
+      );
+      const response = { status, header, body: whole };
       if (response.status >= 200 && response.status < 300) return response;
       throw new UnexpectedResponse(response, await readText(response));
     });
@@ -260,7 +264,7 @@ export class ApiClient {
 const plainNumber = (_: string, value: unknown): unknown => (typeof value === 'bigint' ? Number(value) : value);
 
 /** Throws {@link ConnectionFailed} if the connection is lost before the end of the body. */
-async function* readWholeBody(body: ApiResponse['body'], signal: AbortSignal | undefined): ApiResponse['body'] {
+async function* readWholeBody(body: ApiResponse['body'], signal: AbortSignal | undefined): AsyncGenerator<Uint8Array> {
   try {
     yield* body;
   } catch (error) {

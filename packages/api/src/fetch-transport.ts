@@ -1,3 +1,4 @@
+import { closing } from './closing.js';
 import { ConnectionFailed, WANTS_HTTPS } from './errors.js';
 import type { ApiRequest, ApiResponse, MessageSocket, RequestContent, Transport } from './transport.js';
 import { readMessages } from './web-socket-messages.js';
@@ -66,20 +67,19 @@ function createStream(body: AsyncIterable<Uint8Array>): ReadableStream<Uint8Arra
 }
 
 /** Not all browsers can iterate over streams. */
-async function* readChunks({ body }: Response): ApiResponse['body'] & AsyncGenerator<Uint8Array> {
-  if (body === null) return;
-  const reader = body.getReader();
-  let isComplete = false;
-  try {
+function readChunks(response: Response): ApiResponse['body'] {
+  // `fetch` closes the connection once an unread response is collected, so the response is kept and its stream is locked late.
+  let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
+  async function* read(): AsyncGenerator<Uint8Array> {
+    reader = response.body?.getReader();
     for (;;) {
-      const { done, value } = await reader.read();
-      isComplete = done;
-      if (value === undefined) return;
-      yield value;
+      const chunk = (await reader?.read())?.value;
+      if (chunk === undefined) return;
+      yield chunk;
     }
-  } finally {
-    if (!isComplete) await reader.cancel();
   }
+  // A stream that has failed is closed already.
+  return closing(read(), () => (reader ?? response.body)?.cancel().catch(() => undefined));
 }
 
 /** Browsers cannot set the headers of a WebSocket, so the token is the first message. */

@@ -1,15 +1,15 @@
 import { openHttpRequest, type HttpRequest } from '#http-request';
 import { channel } from 'node:diagnostics_channel';
-import type { Agent, IncomingMessage } from 'node:http';
+import type { Agent } from 'node:http';
 import type { RequestOptions } from 'node:https';
 import type { DetailedPeerCertificate, TLSSocket } from 'node:tls';
-import { createGunzip } from 'node:zlib';
 import { ConnectionFailed } from '../errors.js';
 import type { ApiRequest, ApiResponse, Transport } from '../transport.js';
 import { connectionAdvice } from './connection-advice.js';
 import type { ConnectionOptions } from './connection-options.js';
 import { openWebSocket } from './node-web-socket.js';
 import { createProxyAgent } from './proxy.js';
+import { responseBody } from './response-body.js';
 import { targetOf, type Target } from './target.js';
 import { tlsOptions } from './tls-files.js';
 import { transportProblem } from './transport-problem.js';
@@ -60,7 +60,7 @@ export class NodeTransport implements Transport {
     const response: ApiResponse = {
       status: incoming.statusCode ?? 0,
       header: (name) => incoming.headers[name]?.toString() ?? null,
-      body: decodeBody(incoming),
+      body: responseBody(incoming),
     };
     EXCHANGES.publish({ transport: this, request, response });
     return response;
@@ -68,7 +68,7 @@ export class NodeTransport implements Transport {
 
   async open(request: ApiRequest) {
     const { options, target } = await this.#request(request);
-    const socket = await openWebSocket(target, options).catch((error: unknown) => {
+    const socket = await openWebSocket(target, options, request.signal).catch((error: unknown) => {
       const problem = transportProblem(error, target);
       const failure = new ConnectionFailed(`WebSocket "${target.origin}${options.path}": ${problem}`, {
         cause: error,
@@ -115,19 +115,3 @@ export class NodeTransport implements Transport {
 /** The error of Node's own APIs, because the reason of a signal can be any value. */
 const abortError = ({ reason }: AbortSignal): Error =>
   Object.assign(new Error('The operation was aborted', { cause: reason }), { name: 'AbortError', code: 'ABORT_ERR' });
-
-/** Response body without its content encoding. */
-async function* decodeBody(response: IncomingMessage): AsyncGenerator<Uint8Array> {
-  if (response.headers['content-encoding'] !== 'gzip') {
-    yield* response as AsyncIterable<Uint8Array>;
-    return;
-  }
-  const unpacked = createGunzip();
-  response.once('error', (error) => unpacked.destroy(error));
-  try {
-    yield* response.pipe(unpacked) as AsyncIterable<Uint8Array>;
-  } catch (error) {
-    // Some agents announce gzip even for an empty body.
-    if (unpacked.bytesWritten > 0) throw error;
-  }
-}
