@@ -40,5 +40,5 @@ test('@steppe/acl/browser bundles for browsers, and runs without the globals of 
     ['ACL_POLICY_INVALID'],
   ]);
   expect(code).not.toMatch(/\bBuffer\b/);
-  expect(code.length).toBeLessThan(50_000);
+  expect(code.length).toBeLessThan(56_000);
 });

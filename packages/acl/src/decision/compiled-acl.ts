@@ -2,7 +2,8 @@ import { isOwnNamespace, needsExactRule } from '@steppe/domain/internal';
 import type { AclResource } from '../language/resource.js';
 import { storedResourceRules } from '../language/stored-resource-rules.js';
 import type { Acl, WorkloadClaim } from './acl.js';
-import { isUsable, RuleTable, tableOf } from './rule-table.js';
+import { resourceTable, type ResourceTable } from './resource-table.js';
+import { isUsable, RuleTable } from './rule-table.js';
 
 /** A coarse level; the empty string means none. */
 export type Level = '' | 'list' | 'read' | 'write' | 'deny';
@@ -51,7 +52,7 @@ export class CompiledAcl implements Acl {
   readonly #variableLabels: readonly string[];
   /** The rules for variables that have the exact name of one of Steppe's own namespaces. */
   #ownVariables: RuleTable | undefined;
-  #resourceTables: WeakMap<AclResource, RuleTable> | undefined;
+  #resourceTables: WeakMap<AclResource, ResourceTable> | undefined;
 
   constructor(content: AclContent) {
     const { namespaces, nodePools, variables, bypass } = content;
@@ -206,11 +207,14 @@ export class CompiledAcl implements Acl {
     return client !== 'deny' && (pool === clientPool || pool === 'all');
   }
 
-  #ensureTable(resource: AclResource): RuleTable {
+  #ensureTable(resource: AclResource): ResourceTable {
     this.#resourceTables ??= new WeakMap();
     let table = this.#resourceTables.get(resource);
     if (table === undefined) {
-      table = tableOf(this.content.texts.flatMap((text) => storedResourceRules(resource, text)));
+      table = resourceTable(
+        this.content.texts.flatMap((text) => storedResourceRules(resource, text)),
+        false,
+      );
       this.#resourceTables.set(resource, table);
     }
     return table;

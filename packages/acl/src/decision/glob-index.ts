@@ -3,13 +3,16 @@ import { RadixTree } from './radix-tree.js';
 
 /** Patterns that share a prefix and a suffix. Rank 0 is the pattern with the highest precedence. */
 interface Bucket {
-  /** The best pattern without middle pieces; those ranked below it never decide. */
-  plain: number;
+  /** Ranks of the patterns without middle pieces, ascending. */
+  readonly plain: number[];
   /** Ranks of the patterns with middle pieces, ascending. */
   readonly ranks: number[];
-  /** The same patterns by their longest middle piece, if there are many. */
+  /** The same patterns by their rarest middle piece, if there are many. */
   byMiddle: RadixTree<number[]> | undefined;
 }
+
+/** Tells whether a pattern counts for a name that it matches. */
+export type Applies = (label: string, name: string) => boolean;
 
 /** Up to this many patterns are tried one by one, best first; more are looked up by their pieces. */
 const FEW = 8;
@@ -22,9 +25,11 @@ export class GlobIndex<T> {
   readonly #globs: readonly Glob[];
   readonly #values: readonly T[];
   readonly #byPrefix = new RadixTree<RadixTree<Bucket>>();
+  readonly #applies: Applies | undefined;
 
   /** @param entries - distinct patterns and their values */
-  constructor(entries: Iterable<readonly [label: string, value: T]>) {
+  constructor(entries: Iterable<readonly [label: string, value: T]>, applies?: Applies) {
+    this.#applies = applies;
     const ranked = Array.from(entries, ([label, value]) => ({ glob: new Glob(label), value })).sort((a, b) =>
       Glob.compare(a.glob, b.glob),
     );
@@ -43,7 +48,8 @@ export class GlobIndex<T> {
   }
 
   find(name: string): T | undefined {
-    if (this.isSmall) return this.#values[this.#globs.findIndex((glob) => glob.matches(name))];
+    if (this.isSmall)
+      return this.#values[this.#globs.findIndex((glob) => glob.matches(name) && this.#counts(glob, name))];
     const prefixes: RadixTree<Bucket>[] = [];
     this.#byPrefix.collect(name, 0, name.length, prefixes);
     const buckets: Bucket[] = [];
@@ -56,23 +62,26 @@ export class GlobIndex<T> {
   #insert(glob: Glob, rank: number): Bucket {
     const bucket = this.#byPrefix
       .at(glob.prefix, () => new RadixTree<Bucket>({ isBackward: true }))
-      .at(glob.suffix, () => ({ plain: Number.POSITIVE_INFINITY, ranks: [], byMiddle: undefined }));
-    if (glob.middles.length > 0) bucket.ranks.push(rank);
-    else bucket.plain = Math.min(bucket.plain, rank);
+      .at(glob.suffix, () => ({ plain: [], ranks: [], byMiddle: undefined }));
+    (glob.middles.length > 0 ? bucket.ranks : bucket.plain).push(rank);
     return bucket;
   }
 
   #middlesOf({ ranks }: Bucket): RadixTree<number[]> {
     const tree = new RadixTree<number[]>();
+    const uses = new Map<string, number>();
+    for (const piece of ranks.flatMap((rank) => (this.#globs[rank] as Glob).middles))
+      uses.set(piece, (uses.get(piece) ?? 0) + 1);
+    const compare = (a: string, b: string): number => (uses.get(a) ?? 0) - (uses.get(b) ?? 0) || b.length - a.length;
     for (const rank of ranks) {
-      const longest = (this.#globs[rank] as Glob).middles.reduce((a, b) => (b.length > a.length ? b : a));
-      tree.at(longest, () => []).push(rank);
+      const rarest = (this.#globs[rank] as Glob).middles.reduce((a, b) => (compare(b, a) < 0 ? b : a));
+      tree.at(rarest, () => []).push(rank);
     }
     return tree;
   }
 
   #bestOf(bucket: Bucket, name: string, known: number): number {
-    const best = Math.min(known, this.#fits(bucket.plain, name) ? bucket.plain : known);
+    const best = this.#firstMatch(bucket.plain, name, known);
     if (bucket.byMiddle === undefined) return this.#firstMatch(bucket.ranks, name, best);
     const { prefix, suffix } = this.#globs[bucket.ranks[0] as number] as Glob;
     const end = name.length - suffix.length;
@@ -81,17 +90,16 @@ export class GlobIndex<T> {
     return lists.reduce((found, ranks) => this.#firstMatch(ranks, name, found), best);
   }
 
-  /** Whether a name that has the pattern's prefix and suffix is long enough that they do not overlap. */
-  #fits(rank: number, name: string): boolean {
-    const glob = this.#globs[rank];
-    return glob !== undefined && glob.prefix.length + glob.suffix.length <= name.length;
+  #counts({ text }: Glob, name: string): boolean {
+    return this.#applies === undefined || this.#applies(text, name);
   }
 
   /** The first of the ascending ranks that is below `best` and matches, or else `best`. */
   #firstMatch(ranks: readonly number[], name: string, best: number): number {
     for (const rank of ranks) {
       if (rank >= best) break;
-      if ((this.#globs[rank] as Glob).matchesBetween(name)) return rank;
+      const glob = this.#globs[rank] as Glob;
+      if (glob.matchesBetween(name) && this.#counts(glob, name)) return rank;
     }
     return best;
   }

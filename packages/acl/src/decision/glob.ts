@@ -52,6 +52,14 @@ export class Glob {
     return from <= end;
   }
 
+  /** Whether some name matches both patterns. Their middle pieces never prevent that, because a name can contain them all. */
+  overlaps({ prefix, suffix }: Glob): boolean {
+    return (
+      (prefix.startsWith(this.prefix) || this.prefix.startsWith(prefix)) &&
+      (suffix.endsWith(this.suffix) || this.suffix.endsWith(suffix))
+    );
+  }
+
   /** Sorts by precedence: the more specific pattern first, and among equals the last in byte order. */
   static compare(a: Glob, b: Glob): number {
     return b.literalBytes - a.literalBytes || compareBytes(b.text, a.text);

@@ -1,7 +1,7 @@
 import { LRUCache } from '@steppe/values/browser/internal';
 import type { LabelledRule } from '../language/policy-rules.js';
 import { Glob } from './glob.js';
-import { GlobIndex } from './glob-index.js';
+import { GlobIndex, type Applies } from './glob-index.js';
 
 /** The combined capabilities of all rules for one label. Where `deny` takes precedence, it is the only member. */
 export interface TableEntry {
@@ -24,6 +24,7 @@ const UNCACHED_SEARCHES = 64;
 export class RuleTable {
   readonly #exact = new Map<string, TableEntry>();
   readonly #patterns: TableEntry[] = [];
+  readonly #applies: Applies | undefined;
   #index: GlobIndex<TableEntry> | undefined;
   #searches = 0;
   /** `false` for names without a pattern. */
@@ -31,13 +32,15 @@ export class RuleTable {
   /** All rules, including patterns. */
   readonly entries: readonly TableEntry[];
 
-  constructor(entries: Iterable<TableEntry>) {
+  /** @param applies - lets patterns have exceptions; its answers are cached */
+  constructor(entries: Iterable<TableEntry>, applies?: Applies) {
+    this.#applies = applies;
     this.entries = [...entries];
     for (const entry of this.entries) {
       if (Glob.isGlob(entry.label)) this.#patterns.push(entry);
       else this.#exact.set(entry.label, entry);
     }
-    if (this.#patterns.length > MAX_UNINDEXED) this.#index = indexOf(this.#patterns);
+    if (this.#patterns.length > MAX_UNINDEXED) this.#index = indexOf(this.#patterns, this.#applies);
   }
 
   /** The rule that decides for a name: the exact one, even if it is empty, or else the most specific pattern. */
@@ -51,8 +54,9 @@ export class RuleTable {
 
   selectGlob(name: string): TableEntry | undefined {
     if (this.#searches <= UNCACHED_SEARCHES) this.#searches += 1;
-    if (this.#index === undefined && this.#searches <= UNINDEXED_SEARCHES) return closestOf(this.#patterns, name);
-    this.#index ??= indexOf(this.#patterns);
+    if (this.#index === undefined && this.#searches <= UNINDEXED_SEARCHES)
+      return closestOf(this.#patterns, name, this.#applies);
+    this.#index ??= indexOf(this.#patterns, this.#applies);
     if (this.#index.isSmall || this.#searches <= UNCACHED_SEARCHES) return this.#index.find(name);
     this.#remembered ??= new LRUCache({ max: MAX_REMEMBERED });
     const known = this.#remembered.get(name);
@@ -72,15 +76,23 @@ export class RuleTable {
   }
 }
 
-const indexOf = (patterns: readonly TableEntry[]): GlobIndex<TableEntry> =>
-  new GlobIndex(patterns.map((entry) => [entry.label, entry]));
+const indexOf = (patterns: readonly TableEntry[], applies: Applies | undefined): GlobIndex<TableEntry> =>
+  new GlobIndex(
+    patterns.map((entry) => [entry.label, entry]),
+    applies,
+  );
 
 /** Finds what an index would, by trying every pattern. */
-function closestOf(patterns: readonly TableEntry[], name: string): TableEntry | undefined {
+function closestOf(
+  patterns: readonly TableEntry[],
+  name: string,
+  applies: Applies | undefined,
+): TableEntry | undefined {
   let best: { readonly glob: Glob; readonly entry: TableEntry } | undefined;
   for (const entry of patterns) {
     const glob = new Glob(entry.label);
-    if (glob.matches(name) && (best === undefined || Glob.compare(glob, best.glob) < 0)) best = { glob, entry };
+    if (!glob.matches(name) || applies?.(entry.label, name) === false) continue;
+    if (best === undefined || Glob.compare(glob, best.glob) < 0) best = { glob, entry };
   }
   return best?.entry;
 }
@@ -114,8 +126,8 @@ export class TableBuilder {
     this.#entries.set(label, { label, capabilities: merged });
   }
 
-  build(): RuleTable {
-    return new RuleTable(this.#entries.values());
+  build(applies?: Applies): RuleTable {
+    return new RuleTable(this.#entries.values(), applies);
   }
 
   #ensureSet(capabilities: readonly string[]): ReadonlySet<string> {
@@ -132,10 +144,10 @@ export class TableBuilder {
 }
 
 /** Merges rules in any order: capabilities for the same label add up, and a `deny` removes all others. */
-export function tableOf(rules: readonly LabelledRule[]): RuleTable {
+export function tableOf(rules: readonly Pick<LabelledRule, 'name' | 'capabilities'>[], applies?: Applies): RuleTable {
   const builder = new TableBuilder({ denyWins: true });
   for (const { name, capabilities } of rules) builder.add(name, capabilities);
-  return builder.build();
+  return builder.build(applies);
 }
 
 const NOTHING: readonly string[] = [];

@@ -2,6 +2,7 @@ import { needsExactRule } from '@steppe/domain/internal';
 import { allows, type AclCheck, type PlainCheckName, type ResourceCheck } from '../decision/checks.js';
 import { contentOf } from '../decision/compile-acl.js';
 import { CompiledAcl, variableLabel, type AclContent } from '../decision/compiled-acl.js';
+import { resourceTable } from '../decision/resource-table.js';
 import type { TableEntry } from '../decision/rule-table.js';
 import { parsePolicy } from '../language/parse-policy.js';
 import type { PolicyRules } from '../language/policy-rules.js';
@@ -43,12 +44,10 @@ function withPatternLimit(matter: Matter, ask: AclCheck, isAllowed: boolean): Ma
 function explainAdded(policies: readonly NamedPolicy[], ask: ResourceCheck): Explanation {
   const { resource } = ask;
   const rules = policies.flatMap(({ name, rules: text }) =>
-    storedResourceRules(resource, parsePolicy(text, { resources: [resource] }).raw).map((rule) => ({
-      source: name,
-      rule,
-    })),
+    storedResourceRules(resource, parsePolicy(text, { resources: [resource] }).raw, name),
   );
-  return explainResource(rules, ask);
+  const isAllowed = ask.capability !== 'deny' && resourceTable(rules, false).allows(ask.name, ask.capability);
+  return explainResource(rules, ask, 'most-specific', isAllowed);
 }
 
 /** The rules that decide the check now, but no longer would with the grant. */

@@ -12,13 +12,15 @@ test('a narrower grant takes nothing away, unlike by default', () => {
   expect(createAcl(resources).compile([admin, viewer]).allows('doc', 'hr-1', 'edit')).toBe(false);
 });
 
-test('a wider deny wins, unlike by default', () => {
+test('a wider deny wins, unlike with the most specific label', () => {
   expect(acl.compile([viewer, banned]).explain('doc', 'hr-1', 'view')).toMatchObject({
     allowed: false,
     reason: 'denied by doc "*" (policy "banned", line 1)',
     grant: undefined,
   });
-  expect(createAcl(resources).compile([viewer, banned]).allows('doc', 'hr-1', 'view')).toBe(true);
+  expect(
+    createAcl(resources, { grants: 'most-specific' }).compile([viewer, banned]).allows('doc', 'hr-1', 'view'),
+  ).toBe(true);
 });
 
 test('an explanation cites every granting rule, and suggests a grant that hides none', () => {

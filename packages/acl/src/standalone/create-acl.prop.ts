@@ -12,7 +12,7 @@ const SHORTHANDS = { read: ['view'], write: ['view', 'approve'] } as const;
 const KINDS = ['invoice', 'order'] as const;
 const DEFINITION = { capabilities: CAPABILITIES, policies: SHORTHANDS };
 const RESOURCES = KINDS.map((name) => ({ name, ...DEFINITION }));
-const acl = createAcl({ invoice: DEFINITION, order: DEFINITION });
+const acl = createAcl({ invoice: DEFINITION, order: DEFINITION }, { grants: 'most-specific' });
 
 interface Rule {
   readonly kind: string;

@@ -1,8 +1,8 @@
 import { bindMethods } from '@steppe/values/browser/internal';
-import { AdditiveTable } from '../decision/additive-table.js';
-import { tableOf, type RuleTable } from '../decision/rule-table.js';
+import { refuseOverriddenDenies } from '../decision/overridden-denies.js';
+import { resourceTable, type ResourceTable } from '../decision/resource-table.js';
 import { checkInvalid } from '../errors.js';
-import { explainAdditive, explainResource, type SourcedRule } from '../explain/explain-resource.js';
+import { explainResource, type Grants } from '../explain/explain-resource.js';
 import type { Explanation } from '../explain/explanation.js';
 import { checkCapability, checkName, type AclResource } from '../language/resource.js';
 import type { ResourceRule } from '../language/resource-rules.js';
@@ -29,7 +29,7 @@ export interface Permissions<Resources extends ResourceDefinitions = ResourceDef
 
 interface CompileOptions {
   readonly isStrict: boolean;
-  readonly isAdditive: boolean;
+  readonly grants: Grants;
 }
 
 /** @throws ACL_CHECK_INVALID */
@@ -44,23 +44,25 @@ const METHODS = ['allows', 'explain', 'declaredCapabilities'] as const;
 export class CompiledPermissions implements Permissions {
   readonly #resources: ReadonlyMap<string, AclResource>;
   readonly #policies: readonly PolicyText[];
-  readonly #isAdditive: boolean;
+  readonly #grants: Grants;
   /** Only of the resources that have rules. */
-  readonly #tables = new Map<string, RuleTable | AdditiveTable>();
+  readonly #tables = new Map<string, ResourceTable>();
   /** Read again for the first explanation, because most sets in the cache never give one. */
-  #sourced: Map<string, readonly SourcedRule[]> | undefined;
+  #rules: Map<string, readonly ResourceRule[]> | undefined;
 
   /** @throws ACL_POLICY_INVALID */
   constructor(
     resources: ReadonlyMap<string, AclResource>,
     policies: readonly PolicyText[],
-    { isStrict, isAdditive }: CompileOptions,
+    { isStrict, grants }: CompileOptions,
   ) {
     this.#resources = resources;
     this.#policies = policies;
-    this.#isAdditive = isAdditive;
-    for (const [kind, rules] of this.#read(isStrict, (rule) => rule))
-      this.#tables.set(kind, isAdditive ? new AdditiveTable(rules) : tableOf(rules));
+    this.#grants = grants;
+    for (const [kind, rules] of this.#read(isStrict)) {
+      if (grants === undefined) refuseOverriddenDenies(ofResource(resources, kind), rules);
+      this.#tables.set(kind, resourceTable(rules, grants === 'additive'));
+    }
     bindMethods(this, METHODS);
   }
 
@@ -73,22 +75,21 @@ export class CompiledPermissions implements Permissions {
 
   explain(kind: string, name: string, capability: string): Explanation {
     const isAllowed = this.allows(kind, name, capability);
-    this.#sourced ??= this.#read(false, (rule, source) => ({ source, rule }));
-    const rules = this.#sourced.get(kind) ?? [];
+    this.#rules ??= this.#read(false);
     const ask = { resource: ofResource(this.#resources, kind), name, capability };
-    return this.#isAdditive ? explainAdditive(rules, ask, isAllowed) : explainResource(rules, ask);
+    return explainResource(this.#rules.get(kind) ?? [], ask, this.#grants, isAllowed);
   }
 
   declaredCapabilities(kind: string): readonly string[] {
     return ofResource(this.#resources, kind).capabilities;
   }
 
-  #read<T>(isStrict: boolean, convert: (rule: ResourceRule, source: string) => T): Map<string, readonly T[]> {
-    const byKind = new Map<string, T[]>();
+  #read(isStrict: boolean): Map<string, readonly ResourceRule[]> {
+    const byKind = new Map<string, ResourceRule[]>();
     for (const policy of this.#policies) {
       for (const [kind, rules] of readPolicy(policy, this.#resources, isStrict)) {
         const all = byKind.get(kind) ?? [];
-        for (const rule of rules) all.push(convert(rule, policy[0]));
+        for (const rule of rules) all.push(rule);
         byKind.set(kind, all);
       }
     }

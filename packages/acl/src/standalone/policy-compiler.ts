@@ -8,12 +8,13 @@ import { policyText, type CapabilityOf, type Policy, type ResourceDefinitions } 
 export interface CreateAclOptions {
   /**
    * Whether unknown and invalid blocks are errors. Otherwise unknown blocks are ignored and invalid ones deny their label,
-   * which suits policies that several applications share. Default true.
+   * which suits policies that several applications share. A deny of a resource that seems misspelt is still an error. Default true.
    */
   readonly isStrict?: boolean;
   /**
-   * How the rules that match a name combine. `most-specific`, the default and Nomad's way: one label decides. `additive`: the
-   * grants of all matching rules add up, and any matching deny removes them all.
+   * How the rules that match a name combine. `most-specific`, Nomad's way: one label decides. `additive`: the grants of
+   * all matching rules add up, and any matching deny removes them all. By default one label decides too, but `compile` refuses rules
+   * in which a grant would override a deny.
    */
   readonly grants?: 'most-specific' | 'additive';
 }
@@ -51,8 +52,9 @@ export function createPolicyCompiler<const Resources extends ResourceDefinitions
   options: CreateAclOptions = {},
 ): PolicyCompiler<Resources> {
   checkOptions('createAcl', options, { isStrict: 'boolean', grants: 'string' });
-  const { isStrict = true, grants = 'most-specific' } = options;
-  if (!GRANTS.includes(grants)) throw new TypeError(`createAcl: grants: ${unknownWord('value', grants, GRANTS)}`);
+  const { isStrict = true, grants } = options;
+  if (grants !== undefined && !GRANTS.includes(grants))
+    throw new TypeError(`createAcl: grants: ${unknownWord('value', grants, GRANTS)}`);
   const resources = resourcesOf(definitions);
   const cache = new LRUCache<string, CompiledPermissions>({
     // `max` would allocate every slot at once, so each set counts as at least its share.
@@ -67,7 +69,7 @@ export function createPolicyCompiler<const Resources extends ResourceDefinitions
     const key = texts.map(([name, text]) => `${name.length},${text.length},${name}${text}`).join('');
     let permissions = cache.get(key);
     if (permissions === undefined) {
-      permissions = new CompiledPermissions(resources, texts, { isStrict, isAdditive: grants === 'additive' });
+      permissions = new CompiledPermissions(resources, texts, { isStrict, grants });
       cache.set(key, permissions);
     }
     return permissions;

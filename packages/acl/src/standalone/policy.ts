@@ -3,7 +3,7 @@ import { parseHcl1, type Hcl1Entry, type Hcl1SyntaxDetail, type Position } from 
 import { policyInvalid } from '../errors.js';
 import { byteLength, MAX_POLICY_BYTES } from '../language/policy-size.js';
 import type { AclResource, ResourceDefinition } from '../language/resource.js';
-import { findProblem, resourceRules, type ResourceRule } from '../language/resource-rules.js';
+import { findLostDeny, findProblem, resourceRules, type ResourceRule } from '../language/resource-rules.js';
 
 /** Kinds of resources, by the name of their blocks. */
 export type ResourceDefinitions = Readonly<Record<string, ResourceDefinition>>;
@@ -11,7 +11,11 @@ export type ResourceDefinitions = Readonly<Record<string, ResourceDefinition>>;
 export type CapabilityOf<Definition extends ResourceDefinition> = Definition['capabilities'][number];
 
 interface RuleObject<Definition extends ResourceDefinition> {
-  readonly capabilities?: readonly (CapabilityOf<Definition> | 'deny')[];
+  readonly capabilities?: readonly (CapabilityOf<Definition> | 'deny' | '*')[];
+  /** Capabilities that the rule does not grant, or does not deny. */
+  readonly except_capabilities?: readonly CapabilityOf<Definition>[];
+  /** Names and patterns to which the rule does not apply. */
+  readonly except_names?: readonly string[];
   readonly policy?: ('policies' extends keyof Definition ? keyof NonNullable<Definition['policies']> : never) | 'deny';
 }
 
@@ -43,7 +47,7 @@ export function policyText(policy: unknown): PolicyText {
 
 /**
  * The rules of a policy, for each resource that it mentions.
- * @param isStrict - false checks only the syntax
+ * @param isStrict - false refuses only syntax errors, and denies that would be lost
  * @throws ACL_POLICY_INVALID
  */
 export function readPolicy(
@@ -60,11 +64,12 @@ export function readPolicy(
   for (const { key } of entries) {
     if (byKind.has(key)) continue;
     const resource = resources.get(key);
-    const rules = resource && resourceRules(resource, entries);
+    const rules = resource && resourceRules(resource, entries, name);
     if (rules !== undefined) byKind.set(key, rules);
     isValid &&= rules?.every((rule) => rule.problem === undefined) === true;
   }
-  const problem = isStrict && !isValid ? findProblem([...resources.values()], entries) : undefined;
+  if (isValid) return byKind;
+  const problem = isStrict ? findProblem([...resources.values()], entries) : findLostDeny(resources, entries);
   if (problem !== undefined) throw invalid(name, problem.text, problem.at);
   return byKind;
 }
