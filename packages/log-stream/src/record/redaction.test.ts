@@ -54,6 +54,15 @@ function cyclic() {
 }
 
 const VALUES: Record<string, () => object> = {
+  'plain data': () => ({ password: SECRET, apiKey: SECRET, client_secret: SECRET, dbPass: SECRET, SecretID: SECRET }),
+  'nested plain data': () => ({ users: [{ name: 'ada', passwordHash: SECRET }], db: { options: { token: SECRET } } }),
+  'what lies below a secret name': () => ({
+    tokens: [SECRET],
+    credentials: { a: { b: SECRET } },
+    cookie: { id: SECRET },
+  }),
+  'entries of an environment': () => ({ list: [{ name: 'DB_PASSWORD', value: SECRET }] }),
+  'entries as pairs': () => ({ list: [['API_TOKEN', SECRET]] }),
   request,
   response,
   'a spread request': () => ({ ...(request() as object) }),
@@ -113,9 +122,16 @@ describe.each([true, false])('with errorStacks: %s', (errorStacks) => {
 test('what pino has serialized shows no credential', () => {
   const { logger, shown, everything } = start();
   const err = Object.assign(new Error(url), { config: axiosSettings(), token: SECRET });
-  pino({}, pinoDestination(logger)).info({ req: request(), res: response(), err }, url);
+  pino({}, pinoDestination(logger)).info({ req: request(), res: response(), err, user: { password: SECRET } }, url);
   expect(shown[0]).toMatchObject({ req: { method: 'POST' }, '@message': 'postgres://ada:<redacted>@db/shop' });
   expect(everything()).not.toContain(SECRET);
+});
+
+test('a secret name hides numbers and bytes too, and its neighbours stay', () => {
+  const { logger, shown } = start();
+  logger.info('m', { user: 'ada', passcode: 1234, token: 99n, privateKey: Buffer.from(SECRET), maxTokens: 7 });
+  const R = '<redacted>';
+  expect(shown[0]).toMatchObject({ user: 'ada', passcode: R, token: R, privateKey: R, maxTokens: 7 });
 });
 
 test('a summary says what was logged', () => {
@@ -132,7 +148,9 @@ test('a summary says what was logged', () => {
 test('data without credentials reaches a sink as the same objects', () => {
   const { logger, fields } = start({ errorStacks: false });
   const given = {
-    spelledOut: { password: 'a', token: 'b', authorization: { role: 'admin' }, cookie: true },
+    agent: { join_token_id: 'a', accessor_id: 'a', auth_method: 'a', key_id: 'a', key: 'a', next_token: 'a' },
+    facts: { cookie: true, tokens: 7, secretName: 'a', password_file: 'a', passwordChangedAt: 'a', author: 'a' },
+    required: ['password', 'email'],
     allowed: ['authorization', 'content-type'],
     addresses: [
       'ssh://git@host/a',

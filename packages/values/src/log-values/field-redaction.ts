@@ -3,7 +3,7 @@ import { REDACTED } from '../secret/secret.js';
 import { inspect, types } from 'node:util';
 import type { KeyRules } from './key-rules.js';
 import { isError, peekMember, readMember, UNREADABLE } from './read-fields.js';
-import { isCredentialHeader, isOrdinaryKey, PLACE, type Place } from './secret-keys.js';
+import { isCredentialHeader, isOrdinaryKey, isSecretNumber, namesSecret, PLACE, type Place } from './secret-keys.js';
 import { redactText } from './secret-text.js';
 import { isRequestOptions, isSummarized, summarize } from './summary.js';
 import { TOO_DEEP, TOO_LARGE, ValueWalk } from './value-walk.js';
@@ -45,10 +45,8 @@ export class FieldRedaction {
     if (rule.mayEndPath && value !== undefined && this.#rules.paths.matches(this.#path, key))
       return this.#hide(REDACTED);
     let place = rule.holdsHeaders && outer === PLACE.plain ? PLACE.instance : outer;
-    // An object in plain data is not a header, whatever its key.
-    const isSecret = rule.secretFrom <= outer && (outer > PLACE.plain || typeof value === 'string' || isList(value));
-    if (isSecret && !isOrdinaryKey(key, value)) {
-      if (typeof value === 'number' && /password$/i.test(key)) return this.#hide(REDACTED);
+    if (rule.secretFrom <= outer && !isOrdinaryKey(key, value)) {
+      if (isSecretNumber(key, value)) return this.#hide(REDACTED);
       place = PLACE.secret;
     }
     return this.#below(key, value, place);
@@ -138,7 +136,7 @@ export class FieldRedaction {
       if (rule.isSummarized?.(value) === true) return this.#summary(value);
       const isSecret =
         key === 'value'
-          ? namesCredential(peekMember(value, 'name') ?? peekMember(value, 'key'))
+          ? namesSecret(peekMember(value, 'name') ?? peekMember(value, 'key'))
           : hasContent && CONTENT_KEYS.has(key);
       const shown =
         rule.isOrdinary && place === PLACE.plain
@@ -158,8 +156,8 @@ export class FieldRedaction {
     if (!this.#walk.count(length)) return items;
     const { paths } = this.#rules;
     // Headers alternate between names and values. Plain data also has lists of words, such as the allowed headers.
-    let isPairs: boolean | undefined =
-      place > PLACE.plain || (length === 2 && typeof this.#path.at(-1) === 'number') || undefined;
+    const isEntry = length === 2 && typeof this.#path.at(-1) === 'number';
+    let isPairs: boolean | undefined = place > PLACE.plain || isEntry || undefined;
     const hasPairs = (): boolean => (isPairs ??= length % 2 === 0 && !items.every(isWord));
     let copy: unknown[] | undefined;
     for (let n = 0; n < length; n += 1) {
@@ -167,7 +165,7 @@ export class FieldRedaction {
       const isHidden =
         (n % 2 === 1 &&
           (typeof item === 'string' || isList(item)) &&
-          namesCredential(readMember(items, n - 1)) &&
+          (isEntry ? namesSecret : namesCredential)(readMember(items, n - 1)) &&
           hasPairs()) ||
         (paths.hasOpenEnd && paths.matches(this.#path, n));
       const shown = isHidden ? this.#hide(REDACTED) : this.#below(n, item, place);

@@ -1,7 +1,7 @@
 import { FieldRedaction, isObjectLiteral } from './field-redaction.js';
 import { KeyRules } from './key-rules.js';
 import { readFields, type Fields } from './read-fields.js';
-import { isCredentialHeader, PLACE, type Place } from './secret-keys.js';
+import { isCredentialHeader, namesSecret, PLACE, type Place } from './secret-keys.js';
 import { mayHaveUrl, redactText } from './secret-text.js';
 import { isSummarized, summarize } from './summary.js';
 
@@ -103,7 +103,7 @@ export class Redactor {
 function skipOrdinary(value: object, rules: KeyRules, budget: number): number {
   let left = budget - NESTING_COST;
   if (Array.isArray(value)) {
-    if (rules.paths.hasOpenEnd) return -1;
+    if (rules.paths.hasOpenEnd || (value.length === 2 && namesSecret(value[0]))) return -1;
     for (let n = 0; n < value.length && left >= 0; n += 1) {
       const item: unknown = value[n];
       left = typeof item === 'string' && n % 2 === 0 && isCredentialHeader(item) ? -1 : skipMember(item, rules, left);

@@ -16,11 +16,16 @@ export type Place = (typeof PLACE)[keyof typeof PLACE];
 
 const HEADER = /^(?:(?:proxy-)?authorization|(?:set-)?cookie2?|api-key|(?:private|job|deploy)-token)$/i;
 const CUSTOM_HEADER = /-(?:authorization|auth|token|secret|password|api-?key|(?:auth|access|secret)-key|jwt)$/i;
-const SHORT_NAME = /^(?:auth|pass|pwd|pfx|jwt|cookies|session_?id)$/i;
+const SHORT_NAME = /^(?:auth|pass|pwd|pfx|jwt|bearer|cookies|session[-_]?id)$|[-_](?:auth|pass|pwd|jwt)$/i;
+const CAMEL_NAME = /[a-z](?:Auth|Pass|Pwd|Jwt)$/;
+const PASSWORD = /pass(?:w(?:or)?d|phrase|code)/i;
 /** Unlike `tokenType` and `secretName`, these name the secret itself. */
-const SECRET_ITSELF =
-  /passw(?:or)?d|passphrase|(?:(?<!next_?|page_?)token|secret(?:_?id)?|credentials?|_(?:auth|pass|pwd))$/i;
-const SECRET_KEY = /(?:api|access|private|secret|encryption|signing|subscription)[-_]?key$/i;
+const SECRET_ITSELF = /(?:token|secret|credential)(?:s|[-_]?(?:value|string))?$|secret[-_]?id$/i;
+const SECRET_KEY = /(?:api|access|auth|master|private|secret|encryption|signing|subscription)[-_]?keys?$/i;
+/** Cursors, rates, and facts about a password. */
+const HARMLESS = /(?:next|page|continuation|per)[-_]?token$|[-_]at$|(?:file|path|policy|length|(?:ed|es)at)$/i;
+/** A number under any other secret name is a count, as in `maxTokens`. */
+const NUMERIC_SECRET = /(?:pass(?:w(?:or)?d|phrase|code)|pwd|token|secret|api[-_]?key)$/i;
 const MIN_KEY_LENGTH = 16;
 
 export const isCredentialHeader = (name: string): boolean =>
@@ -29,9 +34,17 @@ export const isCredentialHeader = (name: string): boolean =>
 /** The first place in which a key is secret. */
 export function secretFrom(key: string): Place {
   if (isCredentialHeader(key)) return PLACE.plain;
-  if (SHORT_NAME.test(key) || SECRET_KEY.test(key) || SECRET_ITSELF.test(key)) return PLACE.instance;
+  const isNamed = [SHORT_NAME, CAMEL_NAME, PASSWORD, SECRET_ITSELF, SECRET_KEY].some((names) => names.test(key));
+  if (isNamed && !HARMLESS.test(key)) return PLACE.plain;
   return isSecretName(key) ? PLACE.live : PLACE.secret;
 }
+
+/** Whether the first half of a pair, such as an entry of an environment, says that the second is secret. */
+export const namesSecret = (name: unknown): boolean =>
+  typeof name === 'string' && /^[\w.-]{1,64}$/.test(name) && secretFrom(name) === PLACE.plain;
+
+export const isSecretNumber = (key: string, value: unknown): boolean =>
+  (typeof value === 'number' || typeof value === 'bigint') && NUMERIC_SECRET.test(key);
 
 /** Most keys are those of caches, tables and the like, which are shorter than those of ciphers and APIs. */
 export const isOrdinaryKey = (key: string, value: unknown): boolean =>
