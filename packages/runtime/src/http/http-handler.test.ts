@@ -11,6 +11,13 @@ test.each([
   ['::1', {}, {}, 200],
   ['192.0.2.1', {}, {}, 403],
   ['127.0.0.1', { 'x-forwarded-for': '192.0.2.1' }, {}, 403],
+  ['127.0.0.1', { 'x-forwarded-host': 'shop.test' }, {}, 403],
+  ['127.0.0.1', { via: '1.1 proxy' }, {}, 403],
+  ['127.0.0.1', { host: 'shop.test' }, {}, 403],
+  ['127.0.0.1', { host: '127.0.0.1.shop.test:3000' }, {}, 403],
+  ['127.0.0.1', { host: 'localhost:3000', origin: 'https://shop.test' }, {}, 403],
+  ['127.0.0.1', { host: 'localhost:3000', origin: 'null' }, {}, 403],
+  ['::1', { host: '[::1]:3000', origin: 'http://shop.localhost:5173' }, {}, 200],
   ['192.0.2.1', {}, { authorize: () => true }, 200],
 ])('a caller at %s with the headers %j and the options %p gets %d', async (remoteAddress, headers, options, status) => {
   const socket = Object.assign(new PassThrough(), { remoteAddress }) as unknown as Socket;

@@ -10,7 +10,7 @@ export type HttpHandler<Request extends IncomingMessage = IncomingMessage> = (
 export interface HttpHandlerOptions<Request extends IncomingMessage = IncomingMessage> {
   /**
    * Called first for each request. Any result but `true` is answered with 403, and an error with 500. Default: allows
-   * only callers on loopback whose request no proxy has forwarded.
+   * only callers on loopback that ask for a loopback name, and neither proxies nor the pages of other hosts.
    */
   readonly authorize?: (request: Request) => boolean | Promise<boolean>;
 }
@@ -45,9 +45,17 @@ interface HttpHandlerDeps {
 const NOT_LOCAL =
   'permission denied: other hosts need the option authorize; behind a login, pass { authorize: () => true }';
 
+const PROXY_HEADER = /^(?:forwarded$|via$|x-forwarded-|x-(?:real|client)-ip$|(?:cf-connecting|true-client)-ip$)/;
+const LOCAL_NAME = /^(?:localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\])$|\.localhost$/;
+
+const isLocalUrl = (url: string): boolean => URL.canParse(url) && LOCAL_NAME.test(new URL(url).hostname);
+
+/** A proxy or a browser on this machine can act for another host, whose name is then in `Host` or `Origin`. */
 const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
   /^(::ffff:)?127\.|^::1$/.test(socket.remoteAddress ?? '') &&
-  !['forwarded', 'x-forwarded-for', 'x-real-ip'].some((name) => name in headers);
+  !Object.keys(headers).some((name) => PROXY_HEADER.test(name)) &&
+  isLocalUrl(`http://${String(headers[':authority'] ?? headers.host ?? 'localhost')}`) &&
+  isLocalUrl(headers.origin ?? 'http://localhost');
 
 /** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */
 export function createHttpHandler<Request extends IncomingMessage>(
