@@ -93,7 +93,6 @@ export class AgentLogExport {
   }
 }
 
-/** Fields can replace the record's own keys, so these may have any value. */
 function recordOf(line: string, observedNs: bigint): OtlpRecord {
   const all = tryDecodeJson(JSON_OBJECT, line) ?? {};
   const { '@message': message = line, '@level': level, '@timestamp': time, '@module': name, ...fields } = all;

@@ -24,7 +24,7 @@ describe('pinoDestination', () => {
     ['{"level":60,"msg":"m"}\n', '[ERROR] app: m'],
     ['{"level":"fatal","msg":"m"}\n', '[ERROR] app: m'],
     ['{"level":"debug"}\n', '[DEBUG] app'],
-    ['{"level":30,"msg":"two\\nlines","__proto__":1}\n', '[INFO]  app: two\nlines: __proto__=1'],
+    ['{"level":30,"msg":"two\\nlines","__proto__":1}\n', '[INFO]  app: two\n  lines: __proto__=1'],
     ['{"level":"ERROR","msg":"m"}\n', '[ERROR] app: m'],
     ['{"level":" Warning ","msg":"m"}\n', '[WARN]  app: m'],
     ['{"level":"50","msg":7}\n', '[ERROR] app: 7'],

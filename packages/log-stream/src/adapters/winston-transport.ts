@@ -1,5 +1,6 @@
 import type { LogFields, Logger } from '@steppe/runtime';
 import { isError, readMember, type Redactor } from '@steppe/values/log-values/internal';
+import { isObject } from '@steppe/values/internal';
 import { Writable } from 'node:stream';
 import { textValue } from '../format/text-value.js';
 import { HubLogger } from '../hub/hub-logger.js';
@@ -46,14 +47,16 @@ export class WinstonTransport extends Writable {
     const record = info as Readonly<Record<string | symbol, unknown>>;
     const name = record[LEVEL] ?? record['level'];
     const level = levelNamed(name);
-    const { message, label } = record;
+    const argument: unknown = [record[SPLAT]].flat()[0];
+    const { message, label, displaced } = separate(record, argument);
     const logger = typeof label === 'string' && label !== '' ? this.#logger.named(label) : this.#logger;
     const fields = Object.fromEntries(
       Object.keys(record)
         .filter((key) => !OWN_KEYS.has(key))
         .map((key) => [key, readMember(record, key)]),
     );
-    redactCopy(fields, [record[SPLAT]].flat()[0], this.#redactor);
+    Object.assign(fields, displaced);
+    redactCopy(fields, argument, this.#redactor);
     if (level === undefined && name !== undefined) fields['level'] = name;
     const error = findError(record);
     if (error !== undefined) {
@@ -65,6 +68,23 @@ export class WinstonTransport extends Writable {
       typeof message === 'string' || isError(message) ? textValue(message) : consoleText([message], this.#redactor);
     logger[level ?? 'info'](text, withErrorDetails(fields, this.#redactor));
   }
+}
+
+/** Winston merges the fields of a call into the record, and appends one named `message` to the message. This undoes both. */
+function separate(record: LogFields, argument: unknown): { message: unknown; label: unknown; displaced: LogFields } {
+  let { message, label } = record;
+  const displaced: Record<string, unknown> = {};
+  if (!isObject(argument) || isError(argument)) return { message, label, displaced };
+  for (const key of ['label', 'timestamp']) {
+    if (record[key] !== undefined && record[key] === readMember(argument, key)) displaced[key] = record[key];
+  }
+  if ('label' in displaced) label = undefined;
+  const appended = readMember(argument, 'message');
+  if (typeof message === 'string' && typeof appended === 'string' && message.endsWith(` ${appended}`)) {
+    message = message.slice(0, -appended.length - 1);
+    displaced['message'] = appended;
+  }
+  return { message, label, displaced };
 }
 
 /** Winston copies the members of an argument into the record, where those of a request would pass for plain data. */

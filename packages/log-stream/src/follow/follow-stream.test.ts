@@ -56,7 +56,7 @@ describe('FollowStream', () => {
     await clock.advance(0);
     expect(sink.text).toBe(
       `retry: 1000\n\nid: ${first}\ndata: 2031-05-06T07:08:09.123Z [INFO]  n: one: a="b c"\n\n` +
-        `id: ${first + 1}\ndata: 2031-05-06T07:08:09.123Z [WARN]  n: two\ndata: lines\n\n`,
+        `id: ${first + 1}\ndata: 2031-05-06T07:08:09.123Z [WARN]  n: two\ndata:   lines\n\n`,
     );
     leave.abort();
     await done;

@@ -65,11 +65,22 @@ describe('JSON line', () => {
     expect(format({ time: Date.UTC(2031, 4, 6, 7, 8, 9, 7) })).toContain('"2031-05-06T07:08:09.007000Z"');
   });
 
-  test('a field with the name of a record key replaces it; the last field with a name wins', () => {
-    const line = format({ implied: [['x', 1]], fields: { '@module': 'mine', x: 2 } });
-    expect(JSON.parse(line)).toMatchObject({ '@module': 'mine', x: 2 });
+  test('the last field with a name wins', () => {
+    const line = format({ implied: [['x', 1]], fields: { x: 2 } });
+    expect(JSON.parse(line)).toMatchObject({ x: 2 });
     expect(line.match(/"x":/g)).toHaveLength(1);
   });
+
+  test.each(['@level', '@message', '@module', '@timestamp', '@caller', '@seq', '@gap', '@agent', '@Level'])(
+    'a field named %s does not speak for the record',
+    (key) => {
+      const expected: unknown = { ...JSON.parse(format({})), [`field.${key}`]: 'mine' };
+      for (const record of [{ fields: { [key]: 'mine' } }, { implied: [[key, 'mine'] as const] }]) {
+        expect(JSON.parse(format(record))).toEqual(expected);
+        expect(format(record).split(`"${key}"`).length).toBeLessThan(3);
+      }
+    },
+  );
 
   test.each<[string, unknown, string]>([
     ['markup', '<a>&', '"\\u003ca\\u003e\\u0026"'],

@@ -15,7 +15,7 @@ const OPENINGS: Readonly<Record<LogRecord['level'], string>> = {
 
 /**
  * Formats a record as JSON, byte for byte like hclog: one object with all keys sorted by bytes, where the record's own keys
- * start with `@`. A field with the name of such a key replaces it, and the last field with a name wins.
+ * start with `@`. The last field with a name wins. Unlike in hclog, a field with the name of such a key is renamed.
  */
 export function jsonFormat(time: LocalTime): LineFormat {
   const layouts = new KeyLayouts(',');
@@ -38,6 +38,11 @@ export function jsonFormat(time: LocalTime): LineFormat {
     return `${line}}\n`;
   };
 }
+
+/** The keys of a record, of a gap, and of `steppe monitor -all`. Go's decoder ignores the case of keys. */
+const OWN_KEY = /^@(?:level|message|module|timestamp|caller|seq|gap|agent)$/iu;
+
+const shownKey = (key: string): string => (OWN_KEY.test(key) ? `field.${key}` : key);
 
 /** Prints the record's own keys. The records of a busy logger share their millisecond, and often their message. */
 function createHead(time: LocalTime): (record: LogRecord) => string {
@@ -69,17 +74,14 @@ function generalFormat(time: LocalTime): LineFormat {
     const keys = ['@level', '@message', '@timestamp'];
     const values = [`"${record.level}"`, quoteJson(record.message), `"${time.json(record.time)}"`];
     const add = (key: string, value: unknown): void => {
-      // No field may imitate the report of a gap.
-      if (sequence !== undefined && key === '@gap') return;
       values.push(encodeJsonValue(value));
       keys.push(key);
     };
     if (record.name !== '') add('@module', record.name);
     const caller = location ? record.callSite?.position : undefined;
     if (caller !== undefined) add('@caller', `${caller.file}:${caller.line}`);
-    for (const field of record.implied) add(field[0], field[1]);
-    for (const key in record.fields) add(key, readMember(record.fields, key));
-    // It comes last, so that no field replaces it.
+    for (const field of record.implied) add(shownKey(field[0]), field[1]);
+    for (const key in record.fields) add(shownKey(key), readMember(record.fields, key));
     if (sequence !== undefined) add('@seq', sequence);
     let line = '';
     for (const { prefix, position } of layouts.get(keys)) line += `${prefix}${values[position]}`;

@@ -51,6 +51,16 @@ describe('text line', () => {
       { name: 'a\u009b', message: '\u001b[2J\r', fields: { 'k\u202e': [{ toJSON: () => '\u0007' }] } },
       String.raw`[INFO]  a\u009b: \x1b[2J\r: k\u202e=[\a]`,
     ],
+    [
+      'no line of a name or a message passes for a record',
+      { name: 'a\nb', message: 'm\r\n2031 [ERROR] c\n', fields: { k: 1 } },
+      '[INFO]  a\n  b: m\r\n  2031 [ERROR] c\n  : k=1',
+    ],
+    [
+      'no key passes for a message or a record',
+      { name: 'a', fields: { 'paid: id': 1, '\n2031 [ERROR] b': 2 } },
+      String.raw`[INFO]  a: "paid: id"=1 "\n2031 [ERROR] b"=2`,
+    ],
     ['trace', { level: 'trace', message: 'm' }, '[TRACE] m'],
     ['debug', { level: 'debug', message: 'm' }, '[DEBUG] m'],
     ['error', { level: 'error', message: 'm' }, '[ERROR] m'],

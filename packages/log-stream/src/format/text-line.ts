@@ -1,7 +1,7 @@
 import type { RecordLevel } from '@steppe/runtime';
 import type { LineFormat, LogRecord } from '../record/log-record.js';
 import type { LocalTime } from './local-time.js';
-import { escapeControls, textField } from './text-value.js';
+import { escapeLines, textField } from './text-value.js';
 
 /** Each label is seven columns wide. */
 const LEVELS: Readonly<Record<RecordLevel, string>> = {
@@ -14,7 +14,8 @@ const LEVELS: Readonly<Record<RecordLevel, string>> = {
 
 /**
  * Formats a record as text, byte for byte like hclog: `2031-05-06T07:08:09.123Z [WARN]  nomad.raft: heartbeat late:
- * peer=10.0.0.7:4647 reason="queue full"`. The message is never quoted. Unlike in hclog, its control characters are escaped.
+ * peer=10.0.0.7:4647 reason="queue full"`. The message is never quoted. Unlike in hclog, its control characters are escaped,
+ * and its further lines are indented.
  */
 export function textFormat(time: LocalTime): LineFormat {
   return (record, { location }) => {
@@ -22,9 +23,8 @@ export function textFormat(time: LocalTime): LineFormat {
     if (location) line += caller(record);
     line += record.name;
     if (record.message !== '') line += record.name === '' ? record.message : `: ${record.message}`;
-    line = escapeControls(line);
     const fields = textFields(record);
-    return fields === '' ? `${line}\n` : `${line}:${fields}\n`;
+    return `${escapeLines(fields === '' ? line : `${line}:`)}${fields}\n`;
   };
 }
 

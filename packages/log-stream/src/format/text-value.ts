@@ -8,6 +8,7 @@ import { encodeJsonValue, isPlain, nonFiniteText, representative } from './json-
 const MAX_LIST_DEPTH = 6;
 // `-` to `~`. All other characters, including space, comma and plus, need quotes.
 const BARE = /^[\x2d-\x7e]+$/;
+const WORD = /^[\w.-]+$/;
 const PRINTABLE = /^[\p{L}\p{M}\p{N}\p{P}\p{S} ]$/u;
 const CONTROL = /(?![\n\t]|\r\n)[\p{Cc}\p{Bidi_Control}\u2028\u2029]/gu;
 const PLAIN = /^[\x20-\x7e]*$/;
@@ -24,9 +25,10 @@ const NAMED: Readonly<Record<string, string>> = {
 
 /** Formats one field of a text line, including its leading space, or line feed for a multi-line value. */
 export function textField(name: string, value: unknown): string {
-  const key = escapeText(name);
+  // A key with spaces could pass for the end of the message, or for further fields.
+  const key = WORD.test(name) ? name : /[ "=]/.test(name) ? goQuote(name) : escapeText(name);
   // Only lists have their own text form; bytes are printed as a list of numbers.
-  if (isList(value)) return ` ${key}=${escapeControls(textValue(value))}`;
+  if (isList(value)) return ` ${key}=${escapeLines(textValue(value))}`;
   const text = textValue(value);
   if (BARE.test(text)) return ` ${key}=${text}`;
   if (text.includes('\n')) return `\n  ${key}=\n${textBlock(text)}  `;
@@ -132,9 +134,11 @@ function escapeText(text: string): string {
   return out;
 }
 
-/** Escapes the characters that a terminal would interpret, except for line endings and tabs. */
-export const escapeControls = (text: string): string =>
-  PLAIN.test(text) ? text : text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char));
+/** Escapes the characters that a terminal would interpret, and indents further lines so that none passes for a record. */
+export const escapeLines = (text: string): string =>
+  PLAIN.test(text)
+    ? text
+    : text.replace(CONTROL, (char) => NAMED[char] ?? escapeChar(char)).replace(/\n(?![ \t\r\n]|$)/g, '\n  ');
 
 function escapeChar(char: string): string {
   const point = char.codePointAt(0) ?? 0;

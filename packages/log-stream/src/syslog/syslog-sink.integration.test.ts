@@ -48,7 +48,7 @@ describe('SyslogSink', () => {
       '<135>nomad: t',
       '<135>nomad: d',
       '<134>nomad: i: a="b c"',
-      '<132>nomad: two#012<0>lines\\r\\x00',
+      '<132>nomad: two#012  <0>lines\\r\\x00',
       '<131>nomad: e:#012  out=#012  | x#012  | y#012  ',
       '',
     ]);
