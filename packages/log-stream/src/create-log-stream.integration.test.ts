@@ -77,6 +77,35 @@ describe.each([
     expect(await response.json()).toMatchObject({ '@module': 'shop.db', id: 3 });
   });
 
+  const search = async (grep: string, more = ''): Promise<string> =>
+    (await fetch(`${url}?follow=false&grep=${encodeURIComponent(grep)}${more}`)).text();
+
+  test.each(['ECONNRESET|ETIMEDOUT', 'price (EUR)', 'said "no"', '"id":\\d'])(
+    'grep=%s finds the end of a long record',
+    async (grep) => {
+      log.logger.info('other');
+      log.logger.info('failed', {
+        pad: 'x'.repeat(20_000),
+        cause: 'ECONNRESET price (EUR) said "no"',
+        order: { id: 7 },
+      });
+      expect(await search(grep)).toMatch(/^\S+ \[INFO\] {2}shop: failed: [^\n]+\n$/);
+    },
+  );
+
+  test('a record that is too long for a pattern is reported, and a string still finds it', async () => {
+    const live = await open('format=ndjson&grep=needle|pin');
+    live.read();
+    const from = log.hub.nextSequence;
+    log.logger.info(`${'x'.repeat(70_000)} needle`);
+    const report = new RegExp(
+      `^\\[WARN\\] Monitor dropped 1 .* from=${from} to=${from} reason="too long to be searched`,
+    );
+    for (const more of ['', '&tail=1']) expect(await search('needle|pin', more)).toMatch(report);
+    await eventually(() => expect(live.text).toContain(`{"@gap":{"from":${from},"lost":1,"reason":"too long`));
+    expect(await search('needle')).toContain('x needle');
+  });
+
   const flood = (): void => {
     for (let i = 0; i < 20_000; i += 1) log.logger.info('x'.repeat(1_000));
   };

@@ -3,7 +3,7 @@ import type { ComponentChildren, ComponentType, VNode } from 'preact';
 import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import { counted } from '../data/units.js';
 import { fold } from './logs/fold.js';
-import { LIVE, type Line } from './logs/line-buffer.js';
+import { LIVE, searchLines, type Line } from './logs/line-buffer.js';
 import { LineText } from './logs/line-text.js';
 
 /** Distance from the end that counts as the end, pixels. */
@@ -57,9 +57,8 @@ export function LineView<O extends object>(props: LineViewProps<O>) {
   // Otherwise, the lines would move away while somebody reads them.
   if (isFollowing) kept.current = lines;
   const { lines: found, hidden } = useMemo(() => {
-    const wanted = search.toLowerCase();
-    const all = wanted === '' ? kept.current : kept.current.filter(({ text }) => text.toLowerCase().includes(wanted));
-    return fold(all, (origin) => folds && wanted === '' && !unfolded.includes(origin));
+    const all = search === '' ? kept.current : searchLines(kept.current, search);
+    return fold(all, (origin) => folds && search === '' && !unfolded.includes(origin));
   }, [kept.current, search, folds, unfolded]);
   useLayoutEffect(() => {
     if (isAtEnd && box.current !== null) box.current.scrollTop = box.current.scrollHeight;
@@ -142,7 +141,11 @@ export function LineView<O extends object>(props: LineViewProps<O>) {
         ) : null}
         {rows}
         {rows.length > 0 || (problems.length > 0 && kept.current.length === 0) ? null : (
-          <p class="line-nothing">{kept.current.length === 0 ? nothing : 'No line contains this text.'}</p>
+          <p class="line-nothing">
+            {kept.current.length === 0
+              ? nothing
+              : 'No line contains this text. Only the lines of this view were searched.'}
+          </p>
         )}
       </div>
     </div>

@@ -1,5 +1,6 @@
 import { UnexpectedResponse, type ApiClient, type ApiResponse, type RequestParameters } from '@steppe/api';
 import { FrameReader } from '@steppe/log-stream';
+import { gapLine } from '@steppe/log-stream/internal';
 import { backoffMs } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { setTimeout as wait } from 'node:timers/promises';
@@ -100,7 +101,7 @@ export class LogFollower {
         const events = reader.push(chunk);
         if (events.length === 0) return;
         await this.#request.onLines(
-          Buffer.from(events.map(({ event, data }) => (event === 'gap' ? gapLine(data) : `${data}\n`)).join('')),
+          Buffer.from(events.map(({ event, data }) => (event === 'gap' ? reportOf(data) : `${data}\n`)).join('')),
         );
         this.#lastId = events.at(-1)?.id ?? this.#lastId;
       },
@@ -126,8 +127,10 @@ export class LogFollower {
   }
 }
 
-function gapLine(data: string): string {
+function reportOf(data: string): string {
   const gap: unknown = JSON.parse(data);
-  const [from, lost, to] = ['from', 'lost', 'to'].map((name) => Number(jsonField(gap, name)));
-  return `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}\n`;
+  const number = (name: string): number => Number(jsonField(gap, name));
+  const reason = jsonField(gap, 'reason');
+  const range = { from: number('from'), to: number('to'), lost: number('lost') };
+  return gapLine(typeof reason === 'string' ? { ...range, reason } : range);
 }

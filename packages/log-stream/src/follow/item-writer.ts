@@ -1,4 +1,5 @@
 import { Gate, type Clock, type Timer } from '@steppe/runtime';
+import { textField } from '../format/text-value.js';
 import type { FeedGap, FeedItem } from '../hub/record-queue.js';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { FrameWriter } from '../monitor/frame-writer.js';
@@ -48,7 +49,7 @@ const HEARTBEAT_MS = 1_000;
 const RETRY = 'retry: 1000\n\n';
 
 /** A gap as JSON with sorted keys. */
-const gapJson = ({ from, to, lost }: FeedGap): string => `{"from":${from},"lost":${lost},"to":${to}}`;
+const gapJson = ({ from, to, lost, reason }: FeedGap): string => JSON.stringify({ from, lost, reason, to });
 const gapObject = (gap: FeedGap): string => `{"@gap":${gapJson(gap)}}\n`;
 
 const objectOf = (item: FeedItem): Uint8Array => (item.kind === 'line' ? item.line : Buffer.from(gapObject(item)));
@@ -152,5 +153,5 @@ class FramedItems implements ItemWriter {
 }
 
 /** The monitor's line for dropped records, with their sequence numbers. */
-const gapLine = ({ from, to, lost }: FeedGap): string =>
-  `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}\n`;
+export const gapLine = ({ from, to, lost, reason }: Omit<FeedGap, 'kind'>): string =>
+  `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}${reason === undefined ? '' : textField('reason', reason)}\n`;

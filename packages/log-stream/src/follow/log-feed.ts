@@ -42,6 +42,7 @@ export interface FeedDeps {
 
 /** Maximum number of items per batch. */
 const BATCH = 256;
+const UNSEARCHED = 'too long to be searched to its end with this pattern; use a shorter one, or a plain string';
 
 /**
  * The past and live records of one reader in order. Each is delivered once or is part of a gap with its sequence
@@ -111,7 +112,7 @@ export class LogFeed {
     const { history } = this.#deps;
     const from = await this.#findStart(signal);
     if (tail === undefined) return from;
-    const accepts = (stored: StoredRecord): boolean => this.#wants(stored);
+    const accepts = (stored: StoredRecord): boolean => this.#judge(this.#formatted(stored)) !== false;
     return history?.tail(tail, { from, to: this.#live - 1, accepts }, { signal }) ?? this.#live;
   }
 
@@ -143,8 +144,8 @@ export class LogFeed {
           if (stored.sequence > range.to) break;
           items.push(...this.#gaps({ from: next, to: stored.sequence - 1 }));
           next = stored.sequence + 1;
-          const line = this.#lineOf(stored);
-          if (line !== undefined) items.push({ kind: 'line', sequence: stored.sequence, line });
+          const item = this.#itemOf(stored);
+          if (item !== undefined) items.push(item);
           if (!slicer.isOver) continue;
           if (items.length > 0) yield items;
           items = [];
@@ -188,16 +189,15 @@ export class LogFeed {
     return missing.map(({ from, to }) => ({ kind: 'gap', from, to, lost: to - from + 1 }));
   }
 
-  #lineOf(stored: StoredRecord): Uint8Array | undefined {
+  #itemOf(stored: StoredRecord): FeedItem | undefined {
+    const { sequence } = stored;
     const record = this.#formatted(stored);
-    return this.#isWanted(record) ? record.bytes(this.#options) : undefined;
+    const verdict = this.#judge(record);
+    if (verdict === 'unknown') return { kind: 'gap', from: sequence, to: sequence, lost: 1, reason: UNSEARCHED };
+    return verdict ? { kind: 'line', sequence, line: record.bytes(this.#options) } : undefined;
   }
 
-  #wants(stored: StoredRecord): boolean {
-    return this.#isWanted(this.#formatted(stored));
-  }
-
-  #isWanted(record: FormattedRecord): boolean {
+  #judge(record: FormattedRecord): boolean | 'unknown' {
     return rankOf(record.record.level) >= this.#rank && this.#filter.acceptsInOwnTime(record);
   }
 

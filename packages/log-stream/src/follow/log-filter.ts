@@ -11,14 +11,16 @@ export interface LogFilterOptions {
   readonly loggers?: readonly string[];
   /** Must occur in the text line, excluding its time, level and line feed. */
   readonly text?: string;
-  /** Must match the first 512 characters of that text. */
+  /** Must match that text. A record that is too long to be searched to its end becomes a gap. */
   readonly pattern?: TextPattern;
   /** Fields by key and the text of their value before quoting. A key such as `req.id` also selects a nested field. */
   readonly fields?: readonly (readonly [key: string, text: string])[];
 }
 
-/** Length limit for the searched text, because the time of a match grows with it. */
-const MAX_PATTERN_TEXT = 512;
+/** A match cannot be interrupted, and takes up to the length of the text times the size of the pattern in steps. */
+const MAX_STEPS = 1_000_000;
+/** The size that a smaller pattern counts as, because each character also has a cost of its own. */
+const MIN_SIZE = 16;
 /** Maximum time that the pattern of one reader may use per second, in milliseconds. */
 const PATTERN_MS_PER_SECOND = 20;
 
@@ -34,7 +36,7 @@ export class LogFilter {
     this.#clock = clock;
   }
 
-  /** @returns `unknown` if the reader has used up its time budget for this second */
+  /** @returns `unknown` if the reader has used up its time budget for this second, or the record is too long */
   accepts(record: PublishedRecord): boolean | 'unknown' {
     if (!this.#passes(record)) return false;
     const { pattern } = this.#options;
@@ -52,7 +54,7 @@ export class LogFilter {
   }
 
   /** Like {@link accepts} without a time limit, for callers that yield to other work. */
-  acceptsInOwnTime(record: PublishedRecord): boolean {
+  acceptsInOwnTime(record: PublishedRecord): boolean | 'unknown' {
     const { pattern } = this.#options;
     return this.#passes(record) && (pattern === undefined || matchesText(pattern, record));
   }
@@ -61,7 +63,9 @@ export class LogFilter {
   #passes(record: PublishedRecord): boolean {
     const { text } = this.#options;
     return (
-      this.#isNamed(record) && this.#hasFields(record) && (text === undefined || searchedText(record).includes(text))
+      this.#isNamed(record) &&
+      this.#hasFields(record) &&
+      (text === undefined || searchedTexts(record).some((each) => each.includes(text)))
     );
   }
 
@@ -103,9 +107,15 @@ function hasMember(parent: unknown, path: string, text: string): boolean {
 /** Time and level with the surrounding spaces: `2031-05-06T07:08:09.123+0200 [INFO]  `. */
 const PREAMBLE = /^\S+ \[[A-Z]+\] {1,2}/;
 
-function searchedText(record: PublishedRecord): string {
-  return record.line({ json: false, location: false }).replace(PREAMBLE, '').replace(/\n$/, '');
+/** A text line escapes the quotes of a value, which a reader searches for as they were logged. */
+function searchedTexts(record: PublishedRecord): readonly string[] {
+  const text = record.line({ json: false, location: false }).replace(PREAMBLE, '').slice(0, -1);
+  return text.includes('\\"') ? [text, text.replaceAll('\\"', '"')] : [text];
 }
 
-const matchesText = (pattern: TextPattern, record: PublishedRecord): boolean =>
-  pattern.test(searchedText(record).slice(0, MAX_PATTERN_TEXT));
+function matchesText(pattern: TextPattern, record: PublishedRecord): boolean | 'unknown' {
+  const length = Math.floor(MAX_STEPS / Math.max(pattern.size ?? 0, MIN_SIZE));
+  const texts = searchedTexts(record);
+  if (texts.some((text) => pattern.test(text.slice(0, length)))) return true;
+  return texts.some((text) => text.length > length) ? 'unknown' : false;
+}

@@ -37,6 +37,20 @@ test('finds records since a given time, and the last matching ones', async () =>
   expect(await history.tail(10, { ...range, accepts: () => true })).toBe(first);
 });
 
+test('the search for a tail lets other work run, and ends when its reader leaves', async () => {
+  let ms = 0;
+  const clock = Object.assign(new SimClock(), { monotonic: () => ms });
+  const history = new MemoryRing({ maxBytes: 1e6, maxAgeMs: 0 }, { clock });
+  const logger = hubWith(clock, history).logger('');
+  for (let n = 0; n < 100; n += 1) logger.info('m');
+  const leave = new AbortController();
+  const found = history.tail(1, { from: 0, to: Infinity, accepts: () => (ms += 5) < 0 }, leave);
+  leave.abort();
+  await clock.advance(1);
+  await found;
+  expect(ms).toBe(10);
+});
+
 test.each([true, false])(
   'past records print as they did, although their objects have changed (json: %s)',
   async (json) => {

@@ -1,7 +1,7 @@
-import type { Clock, LogLevel } from '@steppe/runtime';
+import { TimeSlicer, type Clock, type LogLevel } from '@steppe/runtime';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
-import type { LogHistory, SequenceRange, TailQuery } from './log-history.js';
+import { SLICE_MS, type LogHistory, type SequenceRange, type TailQuery } from './log-history.js';
 import { RecordBlock } from './record-block.js';
 import type { StoredRecord } from './stored-record.js';
 
@@ -59,13 +59,19 @@ export class MemoryRing implements RecordSink, LogHistory {
     return this.#next;
   }
 
-  async tail(count: number, { from, to, accepts }: TailQuery): Promise<number> {
+  async tail(
+    count: number,
+    { from, to, accepts }: TailQuery,
+    { signal }: { readonly signal?: AbortSignal } = {},
+  ): Promise<number> {
+    const slicer = new TimeSlicer(this.#clock, SLICE_MS);
     let [first, missing] = [to + 1, count];
     for (const readBatch of this.#batches({ from, to }).toReversed()) {
-      if (missing <= 0) break;
-      const accepted = readBatch().filter(accepts).slice(-missing);
-      first = accepted[0]?.sequence ?? first;
-      missing -= accepted.length;
+      for (const stored of readBatch().toReversed()) {
+        if (missing <= 0 || signal?.aborted === true) return first;
+        if (accepts(stored)) [first, missing] = [stored.sequence, missing - 1];
+        if (slicer.isOver) await slicer.next();
+      }
     }
     return first;
   }

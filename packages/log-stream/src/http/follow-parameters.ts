@@ -93,5 +93,6 @@ function parseGrep(text: string, invalid: InvalidParameter): Pick<LogFilterOptio
   if (!METACHARACTER.test(text)) return { text };
   const pattern = patternOrProblem(text);
   if (typeof pattern === 'string') throw invalid('grep', pattern);
-  return { pattern };
+  // A reader who pastes `price (EUR)` means those very characters.
+  return { pattern: { size: pattern.size ?? 0, test: (line) => line.includes(text) || pattern.test(line) } };
 }

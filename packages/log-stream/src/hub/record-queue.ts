@@ -37,6 +37,8 @@ export interface FeedGap {
   readonly to: number;
   /** Number of them that matched the reader's filter; an upper bound if some could not be checked. */
   readonly lost: number;
+  /** Why the filter has skipped them. Default: they were lost. */
+  readonly reason?: string;
 }
 
 /** The numbered records of one reader in order, with gaps in place of those that did not fit. */

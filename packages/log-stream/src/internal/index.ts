@@ -5,6 +5,7 @@
 export { parseFollowParameters } from '../http/follow-parameters.js';
 export type { FollowParameters } from '../http/follow-parameters.js';
 export { acceptedEncoding, CONTENT_TYPES, resumedAt, selectedRecords } from '../http/follow-request.js';
+export { gapLine } from '../follow/item-writer.js';
 export { LOG_PART } from '../hub/bound-sinks.js';
 export { guardOutput } from '../output/guarded-output.js';
 export { validateServiceName } from '../export/service-name.js';

@@ -24,6 +24,8 @@ interface Groups {
 export interface TextPattern {
   /** Whether the pattern matches anywhere in the string. */
   test(text: string): boolean;
+  /** The most steps that matching takes for each character. Default: unknown. */
+  readonly size?: number;
 }
 
 /** The result of {@link compilePattern}. */
@@ -67,10 +69,11 @@ export function patternOrProblem(expression: string): CompiledPattern | string {
 }
 
 function compile(expression: string): CompiledPattern | string {
-  if (patternSize(expression) > MAX_SIZE) return `error parsing regexp: expression too large: \`${expression}\``;
+  const size = patternSize(expression);
+  if (size > MAX_SIZE) return `error parsing regexp: expression too large: \`${expression}\``;
   const { RE2JS } = loadRe2();
   try {
-    return new Re2Pattern(RE2JS.compile(expression));
+    return new Re2Pattern(RE2JS.compile(expression), size);
   } catch (error) {
     const message = errorMessage(error);
     if (message.endsWith('`')) return message;
@@ -80,9 +83,11 @@ function compile(expression: string): CompiledPattern | string {
 }
 
 class Re2Pattern implements CompiledPattern {
+  readonly size: number;
   readonly #compiled: RE2JS;
 
-  constructor(compiled: RE2JS) {
+  constructor(compiled: RE2JS, size: number) {
+    this.size = size;
     this.#compiled = compiled;
   }
 

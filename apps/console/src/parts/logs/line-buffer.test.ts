@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { spansOf } from './ansi.js';
 import { fold } from './fold.js';
-import { LineBuffer, MAX_LENGTH, MAX_LINES } from './line-buffer.js';
+import { LineBuffer, MAX_LENGTH, MAX_LINES, searchLines } from './line-buffer.js';
 
 function textsAfter(...writes: readonly (readonly [origin: string, text: string, rank?: number])[]): string[] {
   const buffer = new LineBuffer<string>();
@@ -17,6 +17,12 @@ test('completes a line in place, although others have written since', () => {
     '',
     'three',
   ]);
+});
+
+test('a search finds a text across the break of a long line, but not across two lines', () => {
+  const buffer = new LineBuffer<string>();
+  buffer.write('a', `${'x'.repeat(MAX_LENGTH - 3)}Needle\nnee\ndle\n`);
+  expect(searchLines(buffer.lines, 'needle')).toEqual(buffer.lines.slice(0, 2));
 });
 
 test('puts earlier output before new output, by rank', () => {

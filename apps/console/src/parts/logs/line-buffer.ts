@@ -9,6 +9,8 @@ export interface Line<O = unknown> {
   readonly spans: readonly Span[];
   /** Whether it is a remark of the console, and not output. */
   readonly isRemark: boolean;
+  /** Whether the line goes on in the next one, because it was too long. */
+  readonly isBroken: boolean;
   /** Position among the output from before the view was opened; {@link LIVE} for later output. */
   readonly rank: number;
 }
@@ -25,6 +27,18 @@ const lastVersion = (raw: string): string => raw.slice(raw.trimEnd().lastIndexOf
 function piecesOf(raw: string): readonly string[] {
   const count = Math.max(1, Math.ceil(raw.length / MAX_LENGTH));
   return Array.from({ length: count }, (_, at) => raw.slice(at * MAX_LENGTH, (at + 1) * MAX_LENGTH));
+}
+
+/** The lines that contain a text in any letter case. A match across a break gives both pieces. */
+export function searchLines<O>(lines: readonly Line<O>[], search: string): readonly Line<O>[] {
+  const wanted = search.toLowerCase();
+  const has = (text: string): boolean => text.toLowerCase().includes(wanted);
+  const isAcross = (first: Line<O> | undefined, second: Line<O> | undefined): boolean =>
+    first?.isBroken === true &&
+    second !== undefined &&
+    first.origin === second.origin &&
+    has(first.text.slice(first.text.length - wanted.length + 1) + second.text.slice(0, wanted.length - 1));
+  return lines.filter((line, at) => has(line.text) || isAcross(line, lines[at + 1]) || isAcross(lines[at - 1], line));
 }
 
 /** The latest lines of several writers. A line without its newline is shown at once, and completed in place. */
@@ -71,7 +85,8 @@ export class LineBuffer<O> {
   #createLine(origin: O, raw: string, rank: number): Line<O> {
     const spans = spansOf(raw);
     this.#nextId += 1;
-    return { id: this.#nextId, origin, text: spans.map(({ text }) => text).join(''), spans, isRemark: false, rank };
+    const text = spans.map((span) => span.text).join('');
+    return { id: this.#nextId, origin, text, spans, isRemark: false, isBroken: raw.length === MAX_LENGTH, rank };
   }
 
   #keep(all: readonly Line<O>[]): void {
