@@ -15,6 +15,8 @@ export interface JobsCheck {
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
+  /** The kinds of other objects that the token may not read. */
+  readonly unreadable: readonly string[];
   readonly versions: readonly AgentVersion[];
 }
 
@@ -46,7 +48,7 @@ export async function checkJobs(
     for (const [note, names] of concerned)
       if (job !== undefined && note.applies(job, region)) names.push(`${namespace}/${id}`);
   });
-  return { concerned, launched, checked: stubs.length - denied, denied, versions };
+  return { concerned, launched, checked: stubs.length - denied, denied, unreadable: region.unreadable, versions };
 }
 
 const isDenied = (error: unknown): boolean => error instanceof UnexpectedResponse && error.status === 403;

@@ -62,6 +62,7 @@ test.each<[{ Job?: object; [field: string]: unknown }, object, readonly string[]
     served: [],
     ingressLacksSandbox: false,
     unfiltered: new Set<string>(),
+    unreadable: [],
     ...facts,
   };
   const found = DEFAULT_NOTES.filter(({ applies }) => applies(job, region));

@@ -1,8 +1,8 @@
 import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
+import type { RegionFacts } from './region-facts.js';
 
-/** An upgrade note of the changelog, with a test for whom it concerns. */ import type { RegionFacts } from './region-facts.js';
-
+/** An upgrade note of the changelog, with a test for whom it concerns. */
 export interface Note<Subject> {
   /** The version that has brought the change. */
   readonly version: '0.7.0';

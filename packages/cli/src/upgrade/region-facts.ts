@@ -21,13 +21,13 @@ export interface RegionFacts {
   readonly ingressLacksSandbox: boolean;
   /** The jobs, as `NAMESPACE/ID`, with ports beyond loopback on a node that cannot close them. */
   readonly unfiltered: ReadonlySet<string>;
+  /** The kinds of objects that the token may not read, which therefore look absent. */
+  readonly unreadable: readonly string[];
 }
 
 export const PARALLEL_REQUESTS = 8;
 /** The reasons of 0.6.0 that an upgrade does not cure, unlike an error of nft. */
 const LASTING = /does not run|is not installed|lacks the fingerprinter/;
-
-const ifReadable = <T>(reply: Promise<T>): Promise<T | undefined> => unlessDenied(unlessMissing(reply));
 
 const prefixed = (meta: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(meta).map(([key, value]) => [`meta.${key}`, value]));
@@ -36,23 +36,35 @@ export async function readRegionFacts(
   client: ApiClient,
   options: RequestOptions | undefined,
 ): Promise<Omit<RegionFacts, 'jobs' | 'ownNodes'>> {
-  const stubs = await ifReadable(client.get('/v1/nodes', {}, options));
+  const unreadable = new Set<string>();
+  const ifReadable = async <T>(kind: string, reply: Promise<T>): Promise<T | undefined> => {
+    const allowed = await unlessDenied(Promise.all([unlessMissing(reply)]));
+    if (allowed === undefined) unreadable.add(kind);
+    return allowed?.[0];
+  };
+  const stubs = await ifReadable('nodes', client.get('/v1/nodes', {}, options));
   const ids = (stubs ?? []).flatMap(({ ID, Status }) => (Status === 'down' ? [] : ID));
-  const read = await mapLimit(ids, PARALLEL_REQUESTS, (id) => ifReadable(client.get('/v1/node/{id}', { id }, options)));
+  const read = await mapLimit(ids, PARALLEL_REQUESTS, (id) =>
+    ifReadable('nodes', client.get('/v1/node/{id}', { id }, options)),
+  );
   const nodes = read.filter((node): node is Node => node !== undefined);
   const lacking = nodes.filter(({ Attributes }) => LASTING.test(privatePortsProblem(Attributes) ?? ''));
   const allocations = await mapLimit(lacking, PARALLEL_REQUESTS, ({ ID: id }) =>
-    ifReadable(client.get('/v1/node/{id}/allocations', { id }, options)),
+    ifReadable('nodes', client.get('/v1/node/{id}/allocations', { id }, options)),
   );
   const exposed = allocations
     .flatMap((each) => each ?? [])
     .filter(({ ClientStatus }) => ClientStatus === 'running')
     .filter((each) => each.AllocatedResources?.Shared?.Ports?.some(({ HostIP = '' }) => !/^127\.|^::1$/.test(HostIP)));
-  const namespaces = (await ifReadable(client.get('/v1/namespaces', {}, options))) ?? [];
-  const ingress = await ifReadable(client.get('/v1/steppe/ingress', { namespace: '*', stale: true }, options));
-  const proxies = await ifReadable(client.get('/v1/job/{id}/allocations', INGRESS_JOB, options));
-  const policies = await ifReadable(unlessWithoutAcl(client.get('/v1/acl/policies', {}, options)));
+  const namespaces = (await ifReadable('namespaces', client.get('/v1/namespaces', {}, options))) ?? [];
+  const ingress = await ifReadable(
+    'the ingress',
+    client.get('/v1/steppe/ingress', { namespace: '*', stale: true }, options),
+  );
+  const proxies = await ifReadable('the ingress', client.get('/v1/job/{id}/allocations', INGRESS_JOB, options));
+  const policies = await ifReadable('ACL policies', unlessWithoutAcl(client.get('/v1/acl/policies', {}, options)));
   return {
+    unreadable: [...unreadable],
     policies: policies?.map(({ Name }) => Name) ?? [],
     nodes:
       stubs &&

@@ -114,6 +114,14 @@ test('stopped jobs and children are left out, and unreadable ones are counted', 
   expect(seen).toContain('GET /v1/job/a?namespace=team');
 });
 
+test.each([
+  ['/v1/nodes', 'nodes'],
+  ['/v1/acl/policies', 'ACL policies'],
+])('a token that may not read %s is told that notes may be missing', async (path, kind) => {
+  const { out } = await check([], { jobs: [jobSpec('a')], script: { [`GET ${path}`]: denied } });
+  expect(out.match(/^The token may not read .*, so/gm)).toEqual([`The token may not read ${kind}, so`]);
+});
+
 test.each<[Script, string]>([
   [{ 'GET /v1/jobs': ({ query }) => (query['namespace'] === '*' ? { body: [] } : denied()) }, 'needs a token'],
   [{ 'GET /v1/job/a': () => ({ status: 400, body: 'broken' }) }, 'broken'],

@@ -167,7 +167,7 @@ skipUnless(
 
   test.each(['0.6.0-dev', '0.5.0', ''])('leaves a running agent of the version %j alone', async (running) => {
     const machine = await createMachine({ running });
-    const address = `http://127.0.0.1:${await closedPort()}`;
+    const address = `http://${await closedPort()}`;
     for (const flags of [{}, { force: true }, { check: true, address }])
       expect(await machine.upgrade(flags)).toMatchObject(refused('upgrade it to 0.6.0 first'));
     await expect(machine.start()).rejects.toThrow('upgrade it to 0.6.0 first');
@@ -179,6 +179,13 @@ skipUnless(
     appendFileSync(machine.layout.config, 'dns {\n  enabled = true\n  namespaces = ["a", "b"]\n}\n');
     expect(await machine.upgrade()).toMatchObject(refused('Running work would fail'));
     expect(await machine.upgrade({ force: true })).toMatchObject(DONE);
+  });
+
+  test('says that it goes on without the check of the jobs if it cannot read them', async () => {
+    const flags = { address: `http://${await closedPort()}`, token: 'secret', jobs: false };
+    const outcome = await upgrade({}, flags);
+    expect(outcome).toMatchObject(DONE);
+    expect(outcome.output).toMatch(/^The jobs were not checked: .*connect/i);
   });
 
   test('start replaces an older agent only if the check passes', async () => {

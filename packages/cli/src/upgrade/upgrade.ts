@@ -144,7 +144,7 @@ async function readOwnRegion(agents: readonly AgentCheck[], context: Context): P
     const source = { flags, io: { environment: io.environment } };
     if (flags.force === true || connectionOf(source).token === '') return undefined;
     return checkJobs(createCommandClient(source), [], signal);
-  }).catch(() => undefined);
+  }).catch((error: unknown) => void io.writeOut(`The jobs were not checked: ${errorMessage(error)}\n`));
   // The connection may be that of another cluster.
   const names = new Set(agents.map(({ loaded }) => loaded?.config.name));
   return region?.versions.some(({ name }) => names.has(name)) === true ? region : undefined;
@@ -178,6 +178,9 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
     typeof jobs === 'string'
       ? `The jobs were not checked: ${jobs}`
       : `Jobs checked: ${jobs.checked}.${jobs.denied > 0 ? ` The token may not read ${jobs.denied} more.` : ''}`,
+    ...(typeof jobs === 'string' ? [] : jobs.unreadable).map(
+      (kind) => `The token may not read ${kind}, so a note that depends on that may be missing.`,
+    ),
   ];
   const isUnchecked = typeof jobs === 'string' && agents.every(({ loaded }) => loaded === undefined);
   const isPartial = typeof jobs === 'string' || jobs.denied > 0;
