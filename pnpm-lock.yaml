@@ -427,6 +427,40 @@ importers:
         specifier: 5.12.10
         version: 5.12.10
 
+  examples/reviews:
+    dependencies:
+      '@steppe/acl':
+        specifier: workspace:*
+        version: link:../../packages/acl
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../../packages/domain
+      '@steppe/gossip':
+        specifier: workspace:*
+        version: link:../../packages/gossip
+      '@steppe/log-stream':
+        specifier: workspace:*
+        version: link:../../packages/log-stream
+      '@steppe/profiling':
+        specifier: workspace:*
+        version: link:../../packages/profiling
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../../packages/runtime
+      '@steppe/scheduler':
+        specifier: workspace:*
+        version: link:../../packages/scheduler
+      express:
+        specifier: 5.3.0
+        version: 5.3.0(supports-color@8.1.1)
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+    devDependencies:
+      '@types/express':
+        specifier: 5.0.6
+        version: 5.0.6
+
   packages/acl:
     dependencies:
       '@noble/hashes':
@@ -1034,6 +1068,12 @@ importers:
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
+      inversify:
+        specifier: 8.2.3
+        version: 8.2.3(reflect-metadata@0.2.2)
+      reflect-metadata:
+        specifier: 0.2.2
+        version: 0.2.2
 
   packages/etcd-members:
     dependencies:

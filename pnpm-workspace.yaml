@@ -6,6 +6,7 @@ packages:
   - bench
   - docs/extending
   - docs/alone
+  - examples/reviews
 pmOnFail: ignore
 allowBuilds:
   pnpm: true

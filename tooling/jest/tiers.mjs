@@ -56,7 +56,7 @@ export function readNeeds(path) {
 
 /** Directories that can hold a workspace package, relative to the root. */
 export function workspaceDirectories(root) {
-  const nested = ['packages', 'apps', 'docs'].flatMap((parent) =>
+  const nested = ['packages', 'apps', 'docs', 'examples'].flatMap((parent) =>
     readdirSync(join(root, parent)).map((name) => `${parent}/${name}`),
   );
   return [...nested, 'test', 'bench'].filter((directory) => existsSync(join(root, directory, 'package.json')));
