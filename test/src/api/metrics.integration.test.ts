@@ -1,7 +1,9 @@
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import type { Metrics } from '@steppe/runtime';
 import { eventually } from '@steppe/testing';
 import { realTasksModule } from '../kit/real-tasks.js';
 import { startDevAgent, startServerAgent, type TestAgent } from '../kit/test-agent.js';
+import { startTwoRegions, type TwoRegions } from './forwarding-cluster.js';
 import { runJob, shellTask } from './running-job.js';
 import { sampleJob } from './scheduling-agent.js';
 
@@ -170,4 +172,64 @@ test('with ACLs, metrics need agent:read unless require_acl is false', async () 
   } finally {
     await Promise.all([guarded.stop(), open.stop()]);
   }
+});
+
+describe('the metrics of another agent', () => {
+  const tokens = { scraper: 'agent { policy = "read" }', reader: 'namespace "*" { policy = "read" }' };
+  let cluster: TwoRegions;
+  beforeAll(async () => {
+    const settings = { telemetry: { prometheusMetrics: true, requireAcl: false } };
+    cluster = await startTwoRegions({ tokens, settings, southSettings: { telemetry: {} } });
+    for (const [name, { metrics }] of Object.entries(agents()))
+      (metrics as unknown as Metrics).setGauge(`marker.${name}`, 1);
+  });
+  afterAll(() => cluster.stop());
+  const agents = (): Record<'north' | 'south' | 'w1' | 'w2', TestAgent> => {
+    const { north, south, workers } = cluster;
+    return { north, south, w1: workers[0], w2: workers[1] };
+  };
+
+  test.each([
+    ['north', 'node_id=w1', 'w1'],
+    ['w2', 'node_id=w1', 'w1'],
+    ['w2', 'node_id=w2', 'w2'],
+    ['w1', 'server_id=leader', 'north'],
+    ['south', 'node_id=w2&region=global', 'w2'],
+    ['north', 'server_id=birch&region=elsewhere', 'south'],
+  ] as const)('%s answers %s with those of %s, with its memory and loop delay', async (asked, target, answering) => {
+    await eventually(async () => {
+      const { text } = await agents()[asked].request(`/v1/metrics?${target}`, { token: 'root' });
+      expect(text.match(/marker\.\w+/g)).toEqual([`marker.${answering}`]);
+      for (const name of ['alloc_bytes', 'sys_bytes', 'external_bytes', 'event_loop_delay_p99_seconds'])
+        expect(text).toContain(`"nomad.runtime.${name}"`);
+    });
+  });
+
+  test('the named agent decides whether there is the Prometheus format', async () => {
+    const read = (target: string) =>
+      cluster.north.request(`/v1/metrics?format=prometheus&${target}`, { token: 'root' });
+    await eventually(async () => expect((await read('node_id=w1')).text).toMatch(/^nomad_marker_w1\b/m));
+    expect((await read('node_id=w1')).headers.get('content-type')).toMatch(/^text\/plain; version=0\.0\.4/);
+    expect(await read('server_id=birch&region=elsewhere')).toMatchObject({ status: 415 });
+  });
+
+  test('naming an agent needs agent:read, even if the metrics of the receiving agent are open', async () => {
+    for (const asked of [cluster.north, cluster.workers[1]]) {
+      const read = (token: string) => asked.request(`/v1/metrics?node_id=${cluster.nodeIds[0]}`, { token });
+      const replies = await Promise.all(['scraper', 'reader', ''].map(read));
+      expect(replies.map(({ status }) => status)).toEqual([200, 403, 403]);
+      expect((await asked.request('/v1/metrics')).status).toBe(200);
+    }
+  });
+
+  test.each([
+    ['node_id=nobody', 404, 'Unknown node'],
+    ['server_id=nobody', 500, 'unknown Nomad server'],
+    ['node_id=w1&server_id=leader', 400, 'simultaneously'],
+    ['node_id=', 400, 'node_id is empty'],
+    ['region=elsewhere', 400, 'needs node_id or server_id'],
+  ])('%s is refused', async (target, status, text) => {
+    const reply = await cluster.north.request(`/v1/metrics?${target}`, { token: 'root' });
+    expect(reply).toMatchObject({ status, text: expect.stringContaining(text) });
+  });
 });

@@ -5,6 +5,7 @@ import type { ClosedPorts } from '../closed-ports/closed-ports.js';
 import type { MetricsCache } from '../metrics/metrics-cache.js';
 import { PROMETHEUS_CONTENT_TYPE } from '../metrics/metrics-prometheus.js';
 import { agentError } from './errors.js';
+import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
 import { METRICS } from './schemas/metrics.js';
 
 const PROMETHEUS_HEADERS = { 'Content-Type': PROMETHEUS_CONTENT_TYPE };
@@ -30,15 +31,16 @@ export class MetricsRoutes implements HttpRouteContribution {
       defineRoute({
         path: '/v1/metrics',
         methods: ['GET'],
-        summary: 'Read the metrics of this agent.',
+        summary: 'Read the metrics of an agent.',
         describes: {
-          query: { format: oneOf('prometheus') },
+          query: { format: oneOf('prometheus'), ...NAMED_AGENT_QUERY },
           reply: [{ media: 'application/json', schema: METRICS }, { media: 'text/plain' }],
         },
         acl: options.requiresAcl ? { requires: ['AgentRead'], tokenErrors: 'explained' } : undefined,
-        parameters: (query) => ({ prometheus: query.get('format') === 'prometheus' }),
+        ...NAMED_AGENT,
         handle: (request) => {
-          const reply = (): Reply | Promise<Reply> => read(request.parameters.prometheus, request.query.pretty);
+          const { query } = request;
+          const reply = (): Reply | Promise<Reply> => read(query.get('format') === 'prometheus', query.pretty);
           // The API of a server with `close_ports` stays open, but metrics name its jobs and nodes.
           const isOutsider = ports.isOutsider(request.connection?.remoteAddress ?? '');
           return isOutsider ? request.authorize('AgentRead').then(reply) : reply();

@@ -6524,7 +6524,21 @@ export interface Paths {
     };
   };
   '/v1/metrics': {
-    /** Read the metrics of this agent. */ get: { parameters: { format?: 'prometheus' }; reply: MetricsSummary };
+    /** Read the metrics of an agent. */
+    get: {
+      parameters: {
+        format?: 'prometheus';
+        /** Node that answers: its ID, a prefix of it, or its name. */
+        node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region of the named agent. Default: that of this agent. */
+        region?: string;
+      };
+      reply: MetricsSummary;
+    };
   };
   '/v1/namespace': {
     /** Create or replace a namespace. */

@@ -36,6 +36,29 @@ test.each([
   expect(await agent.run(words, args)).toEqual({ code: 0, out, error: '' });
 });
 
+describe('operator metrics of another agent', () => {
+  const NODE = '5d0c1b6a-0000-4000-8000-000000000002';
+
+  test.each([
+    [['-node-id=5d0c'], `node_id=${NODE}`],
+    [['-server-id=leader'], 'server_id=leader'],
+    [['-format=prometheus', '-node-id=5d0c'], `format=prometheus&node_id=${NODE}`],
+    [['-node-id='], 'node_id='],
+  ])('%j asks for %s', async (args, query) => {
+    const server = await startScriptedAgent({ 'GET /v1/nodes': [{ ID: NODE }], 'GET /v1/metrics': METRICS });
+    const { code } = await server.run('operator metrics', args);
+    await server.stop();
+    expect([code, server.seen().at(-1)]).toEqual([0, `GET /v1/metrics?${query}`]);
+  });
+
+  test('refuses two agents', async () => {
+    expect(await agent.run('operator metrics', ['-node-id=5d0c', '-server-id=leader'])).toMatchObject({
+      code: 1,
+      error: expect.stringContaining('-node-id cannot be combined with -server-id'),
+    });
+  });
+});
+
 test('a list without plugins is only a title', async () => {
   const result = { code: 0, out: 'Container Storage Interface\n', error: 'No CSI plugins\n' };
   expect(await agent.run('plugin status')).toEqual(result);
