@@ -15,7 +15,7 @@ function memoryOf(job: AdmittedJob): number {
 }
 
 /** Limits the memory of a namespace to its metadata `quota_mb`. */
-function admit({ job, stored, namespace }: AdmissionRequest<AdmittedJob>, { reader }: AdmissionContext) {
+function admit({ job, stored, namespace }: AdmissionRequest, { reader }: AdmissionContext) {
   if (namespace.meta['quota_mb'] === undefined) return undefined;
   const quota = Number(namespace.meta['quota_mb']);
   if (Number.isNaN(quota)) throw new Error(`quota_mb of namespace ${namespace.name} is not a number`);

@@ -2,7 +2,19 @@ import { closing } from './closing.js';
 import { ConnectionFailed, parseResponse, UnexpectedResponse } from './errors.js';
 import { fetchTransport } from './fetch-transport.js';
 import { readJsonValues } from './json-values.js';
-import type { BodyAt, Given, InputAt, ItemAt, ParametersAt, PathFor, ReplyAt, StreamAt } from './operation-types.js';
+import type { CSIVolumeListStub, HostData, HostDataResponse } from './generated/paths.js';
+import type {
+  BodyAt,
+  Given,
+  InputAt,
+  ItemAt,
+  ParametersAt,
+  PathFor,
+  ReplyAt,
+  StreamAt,
+  WithoutTarget,
+  WithTarget,
+} from './operation-types.js';
 import type { Page } from './page.js';
 import { requestPath, type RequestParameters } from './request-path.js';
 import { withRetries } from './retry.js';
@@ -91,12 +103,31 @@ export class ApiClient {
     return (this.#options.namespace ?? '') === '' ? { namespace: '*' } : {};
   }
 
+  /** Reads the facts about the machine of a named agent. The name must not be empty. */
+  get(
+    path: '/v1/agent/host',
+    parameters: WithTarget<ParametersAt<'get', '/v1/agent/host'>>,
+    options?: RequestOptions,
+  ): Promise<HostDataResponse>;
+  /** Reads the facts about the machine of the receiving agent. */
+  get(
+    path: '/v1/agent/host',
+    parameters?: WithoutTarget<ParametersAt<'get', '/v1/agent/host'>>,
+    options?: RequestOptions,
+  ): Promise<HostData>;
+  /** Lists CSI volumes. */
+  get(
+    path: '/v1/volumes',
+    parameters: ParametersAt<'get', '/v1/volumes?type=csi'> & { readonly type: 'csi' },
+    options?: RequestOptions,
+  ): Promise<readonly CSIVolumeListStub[]>;
   /** Reads a JSON value. */
-  async get<P extends PathFor<'get'>>(
+  get<P extends PathFor<'get'>>(
     path: P,
     ...[parameters, options]: Given<ParametersAt<'get', P>, [options?: RequestOptions]>
-  ): Promise<ReplyAt<'get', P>> {
-    return (await this.#read<ReplyAt<'get', P>>(path, parameters as RequestParameters, options)).value;
+  ): Promise<ReplyAt<'get', P>>;
+  async get(path: string, parameters?: object, options?: RequestOptions): Promise<unknown> {
+    return (await this.#read(path, parameters as RequestParameters, options)).value;
   }
 
   /** Reads a JSON value with its index, or one page of a list. */

@@ -23,12 +23,17 @@ interface UnknownOperation extends Operation {
   readonly input: object;
 }
 
-type VolumeList<Stub> = { get: Omit<Documented['/v1/volumes']['get'], 'reply'> & { reply: readonly Stub[] } };
+type VolumeList<Type, Stub> = {
+  get: {
+    parameters: Omit<Documented['/v1/volumes']['get']['parameters'], 'type'> & { type?: Type };
+    reply: readonly Stub[];
+  };
+};
 
 /** The query decides what `/v1/volumes` lists, so CSI volumes have it in their path. */
 interface Paths extends Omit<Documented, '/v1/volumes'> {
-  '/v1/volumes': VolumeList<HostVolumeStub> & Omit<Documented['/v1/volumes'], 'get'>;
-  '/v1/volumes?type=csi': VolumeList<CSIVolumeListStub>;
+  '/v1/volumes': VolumeList<'host', HostVolumeStub> & Omit<Documented['/v1/volumes'], 'get'>;
+  '/v1/volumes?type=csi': VolumeList<'csi', CSIVolumeListStub>;
 }
 
 type OperationAt<M extends Method, P extends string> = P extends keyof Paths
@@ -59,6 +64,12 @@ export type BodyAt<M extends Method, P extends string> = Part<OperationAt<M, P>,
 export type ReplyAt<M extends Method, P extends string> = Part<OperationAt<M, P>, 'reply', undefined>;
 export type StreamAt<P extends string> = Part<OperationAt<'get', P>, 'stream', unknown>;
 export type InputAt<P extends string> = Part<OperationAt<'get', P>, 'input', object>;
+
+type Target = 'node_id' | 'client_id' | 'server_id';
+/** Parameters that certainly name an agent. */
+export type WithTarget<T> = T & { [Name in Target]: Readonly<Record<Name, string>> }[Target];
+/** Parameters that certainly name no agent. */
+export type WithoutTarget<T> = T & Readonly<Partial<Record<Target, undefined>>>;
 
 /** The items of a list. */
 export type ItemAt<P extends string> = NonNullable<ReplyAt<'get', P>> extends readonly (infer Item)[] ? Item : unknown;

@@ -70,7 +70,10 @@ class Owners implements ConsolePage {
   readonly page = { source: `export default ${String(({ path }: ConsolePageContext) => path)}` };
 }
 
-test('classes are console entries, and rules may declare the exact job or any job', () => {
+const countsOf = ({ taskGroups }: AdmissionRequest['job']): readonly string[] =>
+  taskGroups.map(({ count }) => count.toFixed(0));
+
+test('classes are console entries, and every rule gets a reader and a job with its defaults', () => {
   const container = new Container();
   container.load(
     new ContainerModule(({ bind }) => {
@@ -78,12 +81,15 @@ test('classes are console entries, and rules may declare the exact job or any jo
       bind(ConsoleEntry).to(Owners);
       bind(JobAdmission).toConstantValue({
         name: 'exact',
-        admit: ({ job }) => ({ warnings: job.taskGroups.map(({ count }) => count.toFixed(0)) }),
+        admit: ({ job }, { reader }) => ({ warnings: [job, ...reader.jobs('*')].flatMap(countsOf) }),
       });
-      const loose: JobAdmission = { name: 'loose', admit: ({ job }: AdmissionRequest) => ({ job }) };
-      bind(JobAdmission).toConstantValue(loose);
+      const declared: JobAdmission = {
+        name: 'declared',
+        admit: ({ job, stored }, { reader }) => ({ warnings: [stored ?? job, ...reader.jobs('*')].flatMap(countsOf) }),
+      };
+      bind(JobAdmission).toConstantValue(declared);
     }),
   );
   const bound = [...container.getAll(ConsoleEntry), ...container.getAll(JobAdmission)];
-  expect(bound.map(({ name }) => name)).toEqual(['runbooks', 'owners', 'exact', 'loose']);
+  expect(bound.map(({ name }) => name)).toEqual(['runbooks', 'owners', 'exact', 'declared']);
 });

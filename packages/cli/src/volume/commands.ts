@@ -86,7 +86,7 @@ export const VOLUME_GROUP: CommandGroup = {
       name: 'volume',
       isUuid: false,
       isSecondary: true,
-      list: (client, query, options) => client.page('/v1/volumes', { ...query, type: 'csi' }, options),
+      list: (client, query, options) => client.page('/v1/volumes?type=csi', query, options),
       names: (volumes) => volumes.map(({ ID }) => ID),
       loadStatus: async () => (await import('./volume-status.js')).volumeStatus,
     }),

@@ -18,11 +18,8 @@ export type AdmissionOperation =
   | 'dispatch'
   | 'launch';
 
-/**
- * What a rule decides on. The jobs and the namespace are frozen.
- * @typeParam Checked - an agent always passes an {@link AdmittedJob}; the default lets a test pass any job
- */
-export interface AdmissionRequest<Checked extends Job = Job> {
+/** What a rule decides on. The jobs and the namespace are frozen. */
+export interface AdmissionRequest<Checked extends Job = AdmittedJob> {
   readonly operation: AdmissionOperation;
   /** A valid job with all defaults, and with the changes of earlier rules. For `dispatch` and `launch`, the child. */
   readonly job: Checked;
@@ -47,7 +44,7 @@ export interface AdmissionReader {
   rows<Row extends RowIndexes>(table: Table<Row>): readonly Row[];
 }
 
-/** The second argument of a rule. An agent always passes both members. */
+/** The second argument of a rule. */
 export interface AdmissionContext {
   /** Aborts when the time limit is reached, or the caller is gone. */
   readonly signal: AbortSignal;
@@ -67,7 +64,7 @@ export interface AdmissionResult {
 }
 
 /** Contribution point: a rule that refuses, changes or warns about jobs. It runs on the leader. */
-export interface JobAdmission<Checked extends Job = Job> {
+export interface JobAdmission {
   /** Unique; shown to users with the rule's refusals and warnings. */
   readonly name: string;
   /** Lower values run first; equal ones in the order of their bindings. Default: 0. */
@@ -77,11 +74,10 @@ export interface JobAdmission<Checked extends Job = Job> {
   /**
    * Decides on a job. May be called several times for one request, so it must have no side effects. If it throws or
    * times out, the job is not admitted.
-   * @param options - declare it as an {@link AdmissionContext} to use the reader
    */
   admit(
-    request: AdmissionRequest<Checked>,
-    options: { readonly signal: AbortSignal; readonly reader?: AdmissionReader },
+    request: AdmissionRequest,
+    context: AdmissionContext,
   ): AdmissionResult | undefined | Promise<AdmissionResult | undefined>;
 }
-export const JobAdmission = token<JobAdmission<AdmittedJob>>('@steppe/extension/JobAdmission');
+export const JobAdmission = token<JobAdmission>('@steppe/extension/JobAdmission');

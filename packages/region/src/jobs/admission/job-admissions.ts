@@ -47,11 +47,11 @@ const UNATTENDED: ReadonlySet<AdmissionOperation> = new Set(['dispatch', 'launch
 
 /** Aborts a transaction that needs a verdict which the rules have not given yet. */
 class VerdictMissing extends Error {
-  readonly request: AdmissionRequest;
+  readonly request: AdmissionRequest<Job>;
   readonly key: string;
   readonly isWrite: boolean;
 
-  constructor(request: AdmissionRequest, { key, isWrite }: Pick<VerdictMissing, 'key' | 'isWrite'>) {
+  constructor(request: AdmissionRequest<Job>, { key, isWrite }: Pick<VerdictMissing, 'key' | 'isWrite'>) {
     super('the admission rules have not decided yet');
     this.request = request;
     this.key = key;
@@ -131,7 +131,7 @@ export class JobAdmissions implements Startable {
     return attempt(0, false);
   }
 
-  async #decide(request: AdmissionRequest, signal: AbortSignal): Promise<Decision> {
+  async #decide(request: AdmissionRequest<Job>, signal: AbortSignal): Promise<Decision> {
     const { state, clock, logger } = this.#deps;
     const snapshot = state.snapshot();
     const reads = new RecordingReader(snapshot);
@@ -158,7 +158,7 @@ function requestOf(
   reader: StateReader,
   given: Job,
   { operation, caller }: Pick<AdmissionRequest, 'operation' | 'caller'>,
-): AdmissionRequest {
+): AdmissionRequest<Job> {
   const stored = readJob(reader, given);
   // A rule may trust the parent of a job, so a caller must not be able to claim one.
   const job = SUBMISSIONS.has(operation) ? { ...given, parentId: stored?.parentId ?? '' } : given;
@@ -166,7 +166,7 @@ function requestOf(
   return { operation, job, stored, namespace, caller };
 }
 
-const keyOf = ({ operation, job, stored, namespace }: AdmissionRequest): string =>
+const keyOf = ({ operation, job, stored, namespace }: AdmissionRequest<Job>): string =>
   [operation, contentOf(job), stored && contentOf(stored), NAMESPACE_WIRE.write(namespace)].join('\n');
 
 /** Leaves out what scheduling changes, and the indexes that differ between the attempts of a transaction. */

@@ -1,3 +1,4 @@
+import type { Job } from '@steppe/domain';
 import { jobContextProblems } from '@steppe/domain/internal';
 import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 
@@ -8,7 +9,7 @@ import type { AdmissionRequest, JobAdmission } from '@steppe/extension';
 export const NAMESPACE_RULE = {
   name: 'namespace',
   order: Number.MAX_VALUE,
-  admit: ({ job, namespace }: Pick<AdmissionRequest, 'job' | 'namespace'>) => ({
+  admit: ({ job, namespace }: Pick<AdmissionRequest<Job>, 'job' | 'namespace'>) => ({
     refusals: jobContextProblems(job, { namespace, hasNodePool: true }),
   }),
 } satisfies JobAdmission;

@@ -24,13 +24,13 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 
 /** One run of the admission rules over a job. */
 export class RuleChain {
-  readonly #request: AdmissionRequest;
+  readonly #request: AdmissionRequest<Job>;
   readonly #deps: RuleChainDeps;
   readonly #refusals = new Set<string>();
   readonly #warnings = new Set<string>();
   #job: Job;
 
-  constructor(request: AdmissionRequest, deps: RuleChainDeps) {
+  constructor(request: AdmissionRequest<Job>, deps: RuleChainDeps) {
     const { job, stored, namespace } = request;
     this.#request = { ...request, stored: frozenCopy(stored), namespace: frozenCopy(namespace) };
     this.#deps = deps;
@@ -71,9 +71,9 @@ export class RuleChain {
     const { clock, signal, reader } = this.#deps;
     const job = this.#job;
     const limits = { clock, signals: [signal], timeoutMs: rule.timeoutMs ?? DEFAULT_TIMEOUT_MS };
-    const result = await raceDeadline(limits, (limited) =>
-      rule.admit({ ...this.#request, job }, { signal: limited, reader }),
-    );
+    // Both jobs have passed `checkJob`, which fills in the defaults.
+    const request = { ...this.#request, job } as AdmissionRequest;
+    const result = await raceDeadline(limits, (limited) => rule.admit(request, { signal: limited, reader }));
     const { refusals = [], warnings = [], job: changed } = decodeResult(result, job);
     for (const text of refusals) this.#refusals.add(`${label}: ${text}`);
     for (const text of warnings) this.#warnings.add(`${label}: ${text}`);
