@@ -19,7 +19,8 @@ export class UnexpectedResponse extends Error {
 
   constructor({ status, header }: Pick<ApiResponse, 'status' | 'header'>, body: string) {
     const reason = reasonOf({ body, contentType: header('content-type') ?? '', location: header('location') });
-    super(`Unexpected response code: ${status} (${reason})`);
+    const explanation = header('x-steppe-explanation');
+    super(`Unexpected response code: ${status} (${reason}${explanation ? `: ${explanation}` : ''})`);
     this.status = status;
     this.code = header('x-steppe-error') ?? '';
     this.body = body;

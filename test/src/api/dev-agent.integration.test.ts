@@ -302,30 +302,20 @@ describe('schedulers', () => {
   });
 
   test.each([
-    [
-      'negative number',
-      '{"num_schedulers":-1,"enabled_schedulers":["_core"]}',
-      /^Invalid request: num_schedulers: .* got -1/,
-    ],
-    [
-      'number too large',
-      '{"num_schedulers":9223372036854775807,"enabled_schedulers":["_core"]}',
-      /^Invalid request: num_schedulers: /,
-    ],
-    [
-      'no _core',
-      '{"num_schedulers":1,"enabled_schedulers":["batch"]}',
-      /^Invalid request: enabled_schedulers: .*_core/,
-    ],
-    [
-      'unknown',
-      '{"num_schedulers":1,"enabled_schedulers":["_core","cron"]}',
-      /^Invalid request: enabled_schedulers: .*cron/,
-    ],
-    ['no schedulers', '{"num_schedulers":1}', /^Invalid request: enabled_schedulers: .*_core/],
-    ['empty', '', /^Invalid request: Request body is empty$/],
-  ])('%s: %s gives 400', async (_, body, text) => {
-    expect(await put(body)).toMatchObject({ status: 400, text: expect.stringMatching(text) });
+    ['negative number', '{"num_schedulers":-1,"enabled_schedulers":["_core"]}', /^num_schedulers: .* got -1/],
+    ['number too large', '{"num_schedulers":9223372036854775807,"enabled_schedulers":["_core"]}', /^num_schedulers: /],
+    ['no _core', '{"num_schedulers":1,"enabled_schedulers":["batch"]}', /^enabled_schedulers: .*_core/],
+    ['unknown', '{"num_schedulers":1,"enabled_schedulers":["_core","cron"]}', /^enabled_schedulers: .*cron/],
+    ['no schedulers', '{"num_schedulers":1}', /^enabled_schedulers: .*_core/],
+    ['no text for a header', '{"num_schedulers":1,"enabled_schedulers":["_core","a草"]}', /^enabled_schedulers: .*a\?/],
+  ])("%s: %s gives 400 with Nomad's text, and the cause in a header", async (_, body, cause) => {
+    const reply = await put(body);
+    expect(reply).toMatchObject({ status: 400, text: 'Invalid request' });
+    expect(reply.headers.get('x-steppe-explanation')).toMatch(cause);
+  });
+
+  test('reports an empty body', async () => {
+    expect(await put('')).toMatchObject({ status: 400, text: 'Invalid request: Request body is empty' });
   });
 
   test('reports invalid JSON', async () => {

@@ -110,7 +110,7 @@ describe('a server with four workers', () => {
     const before = [await schedulers.config(), await schedulers.ids()];
     for (const method of ['PUT', 'POST']) {
       const reply = await agent.request(CONFIG, { method, body: content });
-      expect(reply).toMatchObject({ status: 400, text: expect.stringMatching(/^Invalid request: \w+_schedulers: /) });
+      expect(reply).toMatchObject({ status: 400, text: 'Invalid request' });
     }
     expect([await schedulers.config(), await schedulers.ids()]).toEqual(before);
   });
@@ -183,8 +183,8 @@ describe('a server with ACLs on', () => {
     [undefined, 403, 'Permission denied'],
     ['unknown', 403, 'Permission denied'],
     ['agent-read', 403, 'Permission denied'],
-    ['agent-write', 400, expect.stringMatching(/^Invalid request: /)],
-    ['root', 400, expect.stringMatching(/^Invalid request: /)],
+    ['agent-write', 400, 'Invalid request'],
+    ['root', 400, 'Invalid request'],
   ])('an invalid value as "%s" gives %i', async (token, status, text) => {
     expect(await schedulers.put(INVALID, token)).toMatchObject({ status, text });
   });

@@ -26,6 +26,7 @@ const SHOWN_HEADERS = [
   'x-nomad-lastcontact',
   'x-nomad-nexttoken',
   'x-steppe-error',
+  'x-steppe-explanation',
   'x-steppe-missing-permission',
 ];
 

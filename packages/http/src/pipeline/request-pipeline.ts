@@ -79,6 +79,9 @@ type AgentRule = Extract<AnsweredBy, { readonly kind: 'agent' }>;
 
 /** Says what a denied caller lacks. */
 const MISSING_HEADER = 'X-Steppe-Missing-Permission';
+/** Has the cause of an error whose text Nomad's clients need unchanged. */
+const EXPLANATION_HEADER = 'X-Steppe-Explanation';
+const MAX_EXPLANATION_LENGTH = 1_000;
 const DEFAULT_COMMON: CommonParameters = Object.freeze(parseCommonParameters(Query.EMPTY));
 
 /**
@@ -146,11 +149,15 @@ export class RequestPipeline {
     }
     const reply = plainText(status, text);
     if (!isSteppeError(error)) return reply;
-    const { missing } = error.detail as { readonly missing?: unknown };
+    const { missing, explanation } = error.detail as { readonly missing?: unknown; readonly explanation?: unknown };
     const denial = error.code === 'PERMISSION_DENIED' && typeof missing === 'string' && { [MISSING_HEADER]: missing };
     // An extension may have had this code first.
     const retry = error.code === 'SERVER_BUSY' && status === 429 && { 'Retry-After': '1' };
-    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial, ...retry } };
+    // An explanation may quote the request, which can have characters that are invalid in a header.
+    const explained = typeof explanation === 'string' && {
+      [EXPLANATION_HEADER]: explanation.slice(0, MAX_EXPLANATION_LENGTH).replaceAll(/[^ -~]/g, '?'),
+    };
+    return { ...reply, headers: { ...reply.headers, [ERROR_HEADER]: error.code, ...denial, ...retry, ...explained } };
   }
 
   /** Finds the route, authorizes the caller, chooses the target agent, and dispatches the request. */

@@ -68,7 +68,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
       if (!isSteppeError(error, 'SCHEDULER_CONFIG_INVALID')) throw error;
       const key = 'key' in error.detail ? `${String(error.detail.key)}: ` : '';
       const { detail, message } = schedulerError('SCHEDULERS_VALUES_INVALID');
-      throw new SteppeError(detail, `${message}: ${key}${error.message}`);
+      throw new SteppeError({ ...detail, explanation: `${key}${error.message}` }, message);
     }
     return this.readWorkerConfig();
   }
