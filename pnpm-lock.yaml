@@ -244,6 +244,9 @@ importers:
       '@steppe/vault':
         specifier: workspace:*
         version: link:../../packages/vault
+      esbuild:
+        specifier: 0.28.2
+        version: 0.28.2
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)
@@ -404,6 +407,9 @@ importers:
       '@steppe/server':
         specifier: workspace:*
         version: link:../../apps/server
+      '@steppe/worker':
+        specifier: workspace:*
+        version: link:../../apps/worker
       inversify:
         specifier: 8.2.3
         version: 8.2.3(reflect-metadata@0.2.2)

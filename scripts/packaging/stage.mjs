@@ -80,19 +80,24 @@ export async function stagePackage(source, target) {
  * @param target - an empty directory
  * @returns the fields of its manifest that depend on these files
  */
-export function stageApp({ directory }, target) {
+export async function stageApp({ directory, manifest }, target) {
   cpSync(join(directory, 'dist/bundle'), join(target, 'dist/bundle'), { recursive: true });
-  const types = './dist/index.d.ts';
-  copyDeclarations({ directory, entries: [{ types }], target });
-  return {
-    exports: {
-      '.': {
-        import: { types, default: './dist/bundle/index.mjs' },
-        require: { types: commonJsPath(types), default: './dist/bundle/index.cjs' },
-      },
-      './package.json': './package.json',
-    },
-  };
+  const { '.': main, ...tools } = manifest.exports;
+  copyDeclarations({ directory, entries: [main, ...Object.values(tools)], target });
+  const entryOf = ({ types }, module, commonJs) => ({
+    import: { types, default: module },
+    require: { types: commonJsPath(types), default: commonJs },
+  });
+  const exports = { '.': entryOf(main, './dist/bundle/index.mjs', './dist/bundle/index.cjs') };
+  // Each further entry is a tool in one module. Both of its forms are in `dist`, because it finds the bundle by its own path.
+  for (const [name, tool] of Object.entries(tools)) {
+    const commonJs = tool.default.replace(/\.js$/, '.cjs');
+    const source = join(directory, tool.default);
+    await build({ ...COMMONJS, entryPoints: [source], packages: 'external', outfile: join(target, commonJs) });
+    writeFileSync(join(target, tool.default), readFileSync(source, 'utf8').replace(/^\/\/# sourceMappingURL=.*/m, ''));
+    exports[name] = entryOf(tool, tool.default, commonJs);
+  }
+  return { exports: { ...exports, './package.json': './package.json' } };
 }
 
 /** Reads the compiled modules that entries import, directly or not, and their source maps, by their paths in the package. */

@@ -5,4 +5,6 @@
 export { loadConfiguredExtensions } from './configured-extensions.js';
 export { createWorkerAgent } from './create-worker-agent.js';
 export type { WorkerAgentOptions } from './create-worker-agent.js';
+export { runWorker } from './run-worker.js';
+export type { RunWorkerOptions } from './run-worker.js';
 export { defaultAgentConfig, devAgentConfig, resolveAddresses, withSettings } from '@steppe/config';

@@ -19,26 +19,26 @@ interface MachineCommand<Flags extends FlagTable> {
   readonly help: string;
 }
 
-/** Each command takes the arguments, starting with its name, and returns the exit code. */
+/** Each command takes the name of the program and the arguments, starting with its own name, and returns the exit code. */
 export const MACHINE_COMMANDS = {
-  join: (argv) => run(argv, JOIN_COMMAND, joinCluster),
-  leave: (argv) =>
-    run(argv, LEAVE_COMMAND, async (flags, _, host) => {
+  join: (program, argv) => run([program, ...argv], JOIN_COMMAND, joinCluster),
+  leave: (program, argv) =>
+    run([program, ...argv], LEAVE_COMMAND, async (flags, _, host) => {
       const { readMountpoints, removePath, uninstallNode } = await import('./node-cleanup.js');
       await leaveCluster(flags, { ...host, readMountpoints, removePath, uninstallNode });
     }),
-  start: (argv) => run(argv, START_COMMAND, (flags, _, host) => startMachine(flags, host)),
-} satisfies Record<string, (argv: readonly string[]) => Promise<number>>;
+  start: (program, argv) => run([program, ...argv], START_COMMAND, (flags, _, host) => startMachine(flags, host)),
+} satisfies Record<string, (program: string, argv: readonly string[]) => Promise<number>>;
 
 async function run<Flags extends FlagTable>(
-  [name, ...words]: readonly string[],
+  [program, name, ...words]: readonly string[],
   { flags, takes, help }: MachineCommand<Flags>,
   action: (flags: FlagValues<Flags>, args: readonly string[], host: SetupHost) => Promise<void>,
 ): Promise<number> {
   const { stdout, stderr } = process;
   try {
     if (words.some((word) => /^--?h(elp)?$/.test(word))) {
-      stdout.write(`Usage: steppe-worker ${name} [options]${takes && ` ${takes}`}\n\n  ${help}\n\n${flagHelp(flags)}`);
+      stdout.write(`Usage: ${program} ${name} [options]${takes && ` ${takes}`}\n\n  ${help}\n\n${flagHelp(flags)}`);
       return 0;
     }
     const { values, args } = parseGoFlags(words, flags);

@@ -29,8 +29,10 @@ await agent.stop();
 `;
 
 const BUNDLE_EXAMPLE = `
+import { bundleWorker } from '@steppe/worker/bundle';
 import { bundleProgram } from './out/bundle-your-program.js';
 await bundleProgram('out/your-own-program.js', 'bundle');
+await bundleWorker('src/your-own-worker.ts', 'worker');
 `;
 
 describe('the tarballs of all packages, installed with npm', () => {
@@ -128,6 +130,9 @@ describe('the tarballs of all packages, installed with npm', () => {
       await bundled.waitFor('agent started');
       bundled.kill('SIGINT');
       await bundled.exit;
+      expect(await project.run(process.execPath, 'worker/main.mjs', '-version')).toMatch(
+        /^acme-worker 1\.2\.0\nSteppe v/,
+      );
       await install('inversify@8');
       await project.run(tool('tsc'), '-p', '.');
       expect(await project.run(process.execPath, 'run.js')).toBe(greeting);

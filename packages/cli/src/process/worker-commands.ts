@@ -24,9 +24,12 @@ const COMMANDS = {
 } satisfies Record<string, () => Promise<Command>>;
 
 /** Runs one of them with the words after its name, without the table of commands. @returns the exit code */
-export const runWorkerCommand = (name: keyof typeof COMMANDS, words: readonly string[]): Promise<number> =>
+export const runWorkerCommand = (
+  program: string,
+  name: keyof typeof COMMANDS,
+  words: readonly string[],
+): Promise<number> =>
   withProcessIo(
-    (io) =>
-      invoke({ program: 'steppe-worker', name, synopsis: '', load: COMMANDS[name] }, words, withPrintableText(io)),
+    (io) => invoke({ program, name, synopsis: '', load: COMMANDS[name] }, words, withPrintableText(io)),
     () => Promise.reject(new Error(`${name} runs no agent`)),
   );

@@ -5,7 +5,7 @@ const LARGE_MODULES = ['child_process', 'crypto', 'http2', 'https', 'zlib'];
 
 /**
  * Keeps V8's young generation at its size. Nearly all that loading allocates survives, so V8 would grow it by 15 MB or more,
- * for which an idle agent has no use. Only for the stock programs: one that embeds an agent decides about its own heap.
+ * for which an idle agent has no use. Only for programs that own their process: one that embeds an agent decides about its own heap.
  * @returns a function that lets it grow again once the given agent has started
  */
 export function holdYoungGeneration(): <Agent extends { start(): Promise<void> }>(agent: Agent) => Agent {
