@@ -1,3 +1,4 @@
+import { groupBy } from '@steppe/values/browser/internal';
 import { isDeny, type ResourceRule } from '../language/resource-rules.js';
 import { tableOf, type RuleTable } from './rule-table.js';
 
@@ -35,12 +36,7 @@ function deciderOf(all: readonly ResourceRule[], capability: string, isAdditive:
 
 /** A table that selects the most specific label with a rule that applies to a name. Its merged capabilities ignore exceptions. */
 export function labelsOf(rules: readonly ResourceRule[], isExcepted: typeof excepts = excepts): RuleTable {
-  const byLabel = new Map<string, ResourceRule[]>();
-  for (const rule of rules) {
-    const same = byLabel.get(rule.name);
-    if (same === undefined) byLabel.set(rule.name, [rule]);
-    else same.push(rule);
-  }
+  const byLabel = groupBy(rules, ({ name }) => name);
   return tableOf(rules, (label, name) => byLabel.get(label)?.some((rule) => !isExcepted(rule, name)) === true);
 }
 

@@ -157,7 +157,7 @@ export {
 } from '../node/closed-ports.js';
 export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
-export { isLocalSource, UPLOAD_DIGEST, UPLOAD_PREFIX, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
+export { isLocalSource, UPLOAD_DIGEST, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
 export { compareVersionTexts, parseVersion, parseVersionRange } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { steppeVersionIn, UNNAMED_VERSION, versionRefusal } from '../member/oldest-peer.js';
@@ -184,7 +184,6 @@ export {
   NAMESPACE_TERMS,
   termsOf,
   TRUSTS,
-  type IngressShare,
   type NamespaceTerms,
 } from '../job/ingress-terms.js';
 export {

@@ -26,7 +26,7 @@ export function ignoredKeys(job: Job): readonly string[] {
   ];
 }
 
-const ignored = (what: string, place: string, advice?: string): string =>
+export const ignored = (what: string, place: string, advice?: string): string =>
   `${place} has ${what}, which is ignored${advice === undefined ? '' : `; ${advice}`}`;
 
 const unknownVolumes = ({ name: group, volumes }: TaskGroup): readonly string[] =>

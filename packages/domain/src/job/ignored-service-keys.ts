@@ -1,4 +1,5 @@
 import { goQuote } from '@steppe/values';
+import { ignored } from './ignored-keys.js';
 import type { Job } from './job.js';
 import { cniNetworkName } from './network-mode.js';
 import type { Service, ServiceCheck } from './service.js';
@@ -49,17 +50,14 @@ export function ignoredServiceKeys({ taskGroups, namespace }: Job): readonly str
   const ofServices = (place: string, services: readonly Service[], group: TaskGroup): readonly string[] =>
     rules
       .filter(([, isIn]) => services.some((each) => isIn(each, group)))
-      .map(([what, , reason]) => ignored(place, what, reason));
+      .map(([what, , reason]) => ignored(what, place, reason));
   return taskGroups.flatMap((group) => [
     ...ofServices(`group ${goQuote(group.name)}`, group.services, group),
     ...group.tasks.flatMap(({ name, services, templates }) => [
       ...ofServices(`task ${goQuote(name)}`, services, group),
       ...(templates.some(({ vaultGraceMs }) => vaultGraceMs !== 0)
-        ? [ignored(`task ${goQuote(name)}`, 'vault_grace of a template', 'remove it')]
+        ? [ignored('vault_grace of a template', `task ${goQuote(name)}`, 'remove it')]
         : []),
     ]),
   ]);
 }
-
-const ignored = (place: string, what: string, reason: string): string =>
-  `${place} has ${what}, which is ignored; ${reason}`;

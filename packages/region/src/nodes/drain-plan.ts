@@ -10,13 +10,13 @@ import { startsReplacementFirst } from '@steppe/domain/apps/internal';
 import { isAhead } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES, type CsiAttachmentRow } from '@steppe/state/internal';
+import { groupBy, type Some } from '@steppe/values/internal';
 import { allocationsOfJob, jobOfAllocation, readJob } from '../scheduling/job-rows.js';
 import { isJobUnreadable } from '../unreadable/unreadable-rows.js';
 import { availableFromMs } from './alloc-availability.js';
 import { diskDemandOf } from './disk-needs.js';
 import { awaitingSuccessors, isReleased, jobKeyOf, successionOf, type Succession } from './drain-successors.js';
 import { leavingAttachments, losesAllControllers, usesAttachment } from './drained-volumes.js';
-import { groupBy, type Some } from './group-by.js';
 
 type CsiPlugin = NonNullable<Task['csiPlugin']>;
 

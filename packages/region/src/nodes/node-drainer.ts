@@ -13,12 +13,12 @@ import {
 } from '@steppe/state';
 import { ALLOCATIONS, CSI_ATTACHMENTS, jobKey, NODES } from '@steppe/state/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
+import { groupBy, type Some } from '@steppe/values/internal';
 import { writeInBatches } from '../scheduling/write-in-batches.js';
 import { putDesiredAllocations, putEvaluations } from '../scheduling/region-writes.js';
 import { haltEvent, stopFirstEvent, waitEvent } from './drain-events.js';
 import { confirmDrained, confirmMigrations, planDrains } from './drain-plan.js';
 import { awaitingSuccessors, isReleased, releaseWrites } from './drain-successors.js';
-import { groupBy, type Some } from './group-by.js';
 import type { NodeAvailability } from './node-availability.js';
 import { evaluationFor } from './node-evaluations.js';
 import { putNode, type NodeEventInput } from './node-events.js';

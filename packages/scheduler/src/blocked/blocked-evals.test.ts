@@ -70,17 +70,6 @@ describe('BlockedEvals', () => {
     expect(enqueued).toEqual(expected);
   });
 
-  test('releases an evaluation that reached a quota limit with that quota', () => {
-    const { blocked, enqueued } = setUp();
-    blocked.block(blockedOf('q', { quotaLimitReached: 'Q' }));
-    blocked.block(blockedOf('none', { jobId: 'other' }));
-    blocked.block(blockedOf('escaped', { jobId: 'third', escapedComputedClass: true }));
-    blocked.unblockQuota('P', 1_000);
-    expect(enqueued).toEqual(['none']);
-    blocked.unblockQuota('Q', 1_001);
-    expect(enqueued).toEqual(['none', 'q']);
-  });
-
   test.each<[string, Partial<Evaluation>, boolean]>([
     ['an eligible class', { classEligibility: { 'v1:a': true } }, true],
     ['an unseen class', { classEligibility: { 'v1:b': true } }, true],
@@ -95,7 +84,6 @@ describe('BlockedEvals', () => {
       { classEligibility: { 'v1:a': true }, snapshotIndex: 1_000 },
       false,
     ],
-    ['another quota', { quotaLimitReached: 'Q', classEligibility: { 'v1:a': true } }, false],
   ])('checks capacity that became available during scheduling: %s', (_, changes, goesOn) => {
     const { blocked, enqueued } = setUp();
     blocked.unblockClass('v1:a', 1_000);
@@ -104,14 +92,12 @@ describe('BlockedEvals', () => {
     expect(blocked.stats().blocked).toBe(goesOn ? 0 : 1);
   });
 
-  test('releases evaluations whose quota or resource became available during scheduling', () => {
+  test('releases evaluations whose resource became available during scheduling', () => {
     const { blocked, enqueued } = setUp();
-    blocked.unblockQuota('Q', 1_000);
     blocked.unblockResource('csi-volume:default:data', 1_000);
-    blocked.block(blockedOf('quota', { quotaLimitReached: 'Q' }));
     blocked.block(blockedOf('volume', { jobId: 'b', missingNonNodeResources: ['csi-volume:default:data'] }));
     blocked.block(blockedOf('neither', { jobId: 'c', missingNonNodeResources: ['csi-volume:default:more'] }));
-    expect(enqueued).toEqual(['quota', 'volume']);
+    expect(enqueued).toEqual(['volume']);
   });
 
   test('forgets old capacity changes', async () => {

@@ -79,16 +79,6 @@ export class BlockedEvals {
     this.#release(this.#blocked.takeForClass(computedClass));
   }
 
-  unblockQuota(quota: string, index: number): void {
-    this.#note('quota', quota, index);
-    this.#release(
-      this.#blocked.take(
-        ({ escapedComputedClass, quotaLimitReached }) =>
-          !escapedComputedClass && (quotaLimitReached === quota || quotaLimitReached === ''),
-      ),
-    );
-  }
-
   unblockResource(id: string, index: number): void {
     this.#note('resource', id, index);
     this.#release(this.#blocked.take(({ missingNonNodeResources }) => missingNonNodeResources.includes(id)));
@@ -129,7 +119,7 @@ export class BlockedEvals {
     return { blocked: this.#blocked.size, escaped, quotaLimit };
   }
 
-  #note(kind: 'class' | 'quota' | 'resource', id: string, index: number): void {
+  #note(kind: 'class' | 'resource', id: string, index: number): void {
     if (this.#enabled) this.#memory.note(kind, id, { index, atMs: this.#deps.clock.monotonic() });
   }
 

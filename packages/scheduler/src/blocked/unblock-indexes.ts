@@ -5,16 +5,15 @@ interface Remembered {
   readonly atMs: number;
 }
 
-/** Records the latest index at which capacity became available, per computed class, quota and resource. */
+/** Records the latest index at which capacity became available, per computed class and resource. */
 export class UnblockIndexes {
   readonly #classes = new Map<string, Remembered>();
-  readonly #quotas = new Map<string, Remembered>();
   readonly #resources = new Map<string, Remembered>();
   /** Highest index of all entries. */
   #newest = 0;
 
-  note(kind: 'class' | 'quota' | 'resource', id: string, at: Remembered): void {
-    const known = this.#of(kind);
+  note(kind: 'class' | 'resource', id: string, at: Remembered): void {
+    const known = kind === 'class' ? this.#classes : this.#resources;
     if ((known.get(id)?.index ?? 0) > at.index) return;
     known.set(id, at);
     this.#newest = Math.max(this.#newest, at.index);
@@ -29,9 +28,6 @@ export class UnblockIndexes {
     const isNewer = (remembered: Remembered | undefined): boolean =>
       remembered !== undefined && remembered.index > since;
     const escapedMissed = evaluation.escapedComputedClass && this.#newest > since;
-    if (evaluation.quotaLimitReached !== '') {
-      return isNewer(this.#quotas.get(evaluation.quotaLimitReached)) || escapedMissed;
-    }
     if (escapedMissed || evaluation.missingNonNodeResources.some((id) => isNewer(this.#resources.get(id)))) return true;
     for (const [id, remembered] of this.#classes) {
       // A class that the evaluation has not seen is a new kind of node.
@@ -42,18 +38,13 @@ export class UnblockIndexes {
 
   /** Forgets entries older than a Unix time in milliseconds. */
   prune(beforeMs: number): void {
-    for (const known of [this.#classes, this.#quotas, this.#resources]) {
+    for (const known of [this.#classes, this.#resources]) {
       for (const [id, { atMs }] of known) if (atMs < beforeMs) known.delete(id);
     }
   }
 
   clear(): void {
-    for (const known of [this.#classes, this.#quotas, this.#resources]) known.clear();
+    for (const known of [this.#classes, this.#resources]) known.clear();
     this.#newest = 0;
-  }
-
-  #of(kind: 'class' | 'quota' | 'resource'): Map<string, Remembered> {
-    if (kind === 'class') return this.#classes;
-    return kind === 'quota' ? this.#quotas : this.#resources;
   }
 }

@@ -1,10 +1,10 @@
 import type { Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { nodePlugin, type CsiObstacle } from '../csi/claim-ledger.js';
 import { claimsFor } from '../csi/claims.js';
 import type { VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
-import { grouped } from '../reconcile/grouped.js';
 import type { CsiUser } from '../state/scheduling-state.js';
 import { causeOf, counted, listed, quoted } from './wording.js';
 
@@ -19,7 +19,7 @@ export function csiCauses(
     const obstacle = context.csi.obstacle(node, claims);
     return obstacle === undefined ? [] : { node, obstacle };
   });
-  const alike = grouped(found, ({ obstacle: { kind, claim } }) => `${kind} ${claim.volumeId}`);
+  const alike = groupBy(found, ({ obstacle: { kind, claim } }) => `${kind} ${claim.volumeId}`);
   return [...alike.values()]
     .flatMap(([first, ...rest]) => (first === undefined ? [] : { ...first, count: rest.length + 1 }))
     .toSorted((a, b) => CLOSEST_FIRST.indexOf(a.obstacle.kind) - CLOSEST_FIRST.indexOf(b.obstacle.kind))

@@ -8,13 +8,13 @@ import {
   type PlacementCause,
   type VolumeRequest,
 } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { isObstacleReason } from '../csi/obstacle-reason.js';
 import { constraintText } from '../feasibility/feasibility.js';
 import { OPEN_PRIVATE_PORTS } from '../feasibility/private-ports.js';
 import { resolveTarget } from '../feasibility/target.js';
 import { volumeProblem, type VolumeUser } from '../feasibility/volumes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
-import { grouped } from '../reconcile/grouped.js';
 import { hasDriver } from '../rules/built-in-rules.js';
 import { csiCauses } from './csi-causes.js';
 import { firstUnmet, offeredBy } from './limits.js';
@@ -104,7 +104,7 @@ function volumeCauses(
   return firstUnmet(Object.values(group.volumes), nodes, isRefused).flatMap((request) => {
     const name = volumeName(request, unplaced);
     const refusing = nodes.filter((node) => isRefused(request, node));
-    const byState = grouped(refusing, ({ id, hostVolumes = {} }) => {
+    const byState = groupBy(refusing, ({ id, hostVolumes = {} }) => {
       const volume = Object.hasOwn(hostVolumes, name) ? hostVolumes[name] : undefined;
       if (volume === undefined || !isVisible(volume)) return MISSING;
       if (volume.readOnly && !request.readOnly) return 'is read-only, but requested for writing,';

@@ -1,7 +1,7 @@
 import type { Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import type { PlacementContext } from '../placement/placement-context.js';
-import { grouped } from '../reconcile/grouped.js';
 import { filterCauses, filterKey, type Unplaced } from './filter-causes.js';
 import { MAX_CAUSES } from './limits.js';
 import { missingNodes, unavailableNodes } from './missing-nodes.js';
@@ -25,7 +25,7 @@ export function placementCauses(
   const { job } = unplaced;
   const nodesCause = full.length + filtered.length === 0 ? missingNodes : unavailableNodes;
   const causes = [...shortageCauses(full, job.namespace)];
-  const byReason = [...grouped(filtered, ({ reason }) => filterKey(reason))];
+  const byReason = [...groupBy(filtered, ({ reason }) => filterKey(reason))];
   for (const [reason, some] of byReason.toSorted(([, a], [, b]) => b.length - a.length)) {
     if (causes.length >= MAX_CAUSES) break;
     const nodes = some.map(({ node }) => node);

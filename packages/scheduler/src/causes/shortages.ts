@@ -1,7 +1,7 @@
 import type { Allocation, Node } from '@steppe/domain';
 import { allPortsOf, type PlacementCause } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import type { ProposedOnNode } from '../placement/placement-context.js';
-import { grouped } from '../reconcile/grouped.js';
 import { capacityOf, type Usage } from '../resources/node-fit.js';
 import { causeOf, clipped, counted, quoted } from './wording.js';
 
@@ -49,7 +49,7 @@ const COLLISION = /^network: reserved port collision (.*)=(\d+)$/s;
 /** Explains why feasible nodes are exhausted. Unlike the metrics, it names every resource that a node is short of. */
 export function shortageCauses(full: readonly FullNode[], namespace: string): readonly PlacementCause[] {
   const resources = RESOURCES.flatMap((resource) => resourceCause(resource, full) ?? []);
-  const others = [...grouped(full, ({ dimension }) => dimension)]
+  const others = [...groupBy(full, ({ dimension }) => dimension)]
     .filter(([dimension]) => !resources.some(({ kind }) => kind === dimension))
     .toSorted(([, a], [, b]) => b.length - a.length)
     .slice(0, MAX_PORTS)

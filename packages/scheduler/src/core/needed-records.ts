@@ -1,8 +1,8 @@
 // Records that have ended, but still decide what runs. Without them, the next evaluation would decide otherwise.
 import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { isServerTerminal, isTerminalAllocation } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { isBlameless } from '../reconcile/failed-allocations.js';
-import { grouped } from '../reconcile/grouped.js';
 import { isDisplaced, ReplacementHistory } from '../reconcile/replacement-history.js';
 import { SYSTEM_RESCHEDULE } from '../reconcile/reschedule.js';
 import type { CoreLookup } from './core-state.js';
@@ -55,7 +55,7 @@ export function awaitsReplacement(allocation: Allocation, job: Job | undefined, 
 }
 
 function displacedOf(job: Job, lookup: CoreLookup): readonly Allocation[] {
-  const byGroup = grouped(lookup.allocationsOfJob(job), ({ taskGroup }) => taskGroup);
+  const byGroup = groupBy(lookup.allocationsOfJob(job), ({ taskGroup }) => taskGroup);
   return job.taskGroups.flatMap(({ name, count = 1 }) => {
     const own = byGroup.get(name) ?? [];
     const present = own.filter(

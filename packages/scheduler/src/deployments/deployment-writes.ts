@@ -1,6 +1,6 @@
 import type { Allocation, Deployment, Job, Plan } from '@steppe/domain';
 import { isActiveDeployment, isCanarying, type GroupDeployment } from '@steppe/domain/internal';
-import { grouped } from '../reconcile/grouped.js';
+import { groupBy } from '@steppe/values/internal';
 import { allocationFinder } from '../state/allocation-finder.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { withStartedDeadlines } from './progress-deadline.js';
@@ -43,7 +43,7 @@ export function deploymentWrites(
     if (row !== undefined && isActiveDeployment(row)) rows.set(row.id, { ...row, status, statusDescription });
   }
   const joined = newcomers(state, written);
-  for (const [deploymentId, allocations] of grouped(joined, (each) => each.deploymentId)) {
+  for (const [deploymentId, allocations] of groupBy(joined, (each) => each.deploymentId)) {
     const row = rows.get(deploymentId);
     if (row !== undefined) rows.set(row.id, withPlaced(row, allocations, nowMs));
   }
@@ -92,7 +92,7 @@ function newcomers(state: SchedulingState, written: readonly Allocation[]): read
 
 function withPlaced(row: Deployment, allocations: readonly Allocation[], nowMs: number): Deployment {
   const taskGroups = { ...row.taskGroups };
-  for (const [name, placed] of grouped(allocations, ({ taskGroup }) => taskGroup)) {
+  for (const [name, placed] of groupBy(allocations, ({ taskGroup }) => taskGroup)) {
     const group = taskGroups[name];
     if (group !== undefined) taskGroups[name] = countedGroup(group, placed, nowMs);
   }

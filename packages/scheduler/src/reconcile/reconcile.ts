@@ -1,10 +1,10 @@
 import type { Allocation, Job } from '@steppe/domain';
 import { isCanarying, isTerminalAllocation, UPDATE_AFTER, updateOrder } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { cancellations, success } from '../deployments/ended-deployments.js';
 import { rollingUpdate } from '../deployments/group-progress.js';
 import { DESCRIPTIONS } from './descriptions.js';
 import { hasGivenUp, isLostWhileStopping, nodeVerdict } from './disconnect.js';
-import { grouped } from './grouped.js';
 import { reconcileGroup, type GroupChanges } from './reconcile-group.js';
 import { endOf, type ReconcileInput, type Reconciliation, type StoppedAllocation } from './reconciliation.js';
 import { ReplacementHistory } from './replacement-history.js';
@@ -47,7 +47,7 @@ type GroupOutcomes = ReadonlyMap<string, GroupOutcome>;
 /** Reconciles each group after the one for whose canaries it waits. */
 function reconcileGroups(job: Job, input: ReconcileInput): GroupOutcomes {
   const { current } = input.deployments;
-  const byGroup = grouped(input.allocations, ({ taskGroup }) => taskGroup);
+  const byGroup = groupBy(input.allocations, ({ taskGroup }) => taskGroup);
   const order = updateOrder(job);
   const outcomes = new Map<string, GroupOutcome>();
   for (const group of [...job.taskGroups.filter((each) => !order.has(each)), ...order.keys()]) {

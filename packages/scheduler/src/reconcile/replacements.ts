@@ -1,8 +1,8 @@
 import type { Allocation } from '@steppe/domain';
 import { hasStickyVolume } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import type { Leaving } from './classify-allocations.js';
 import { DESCRIPTIONS } from './descriptions.js';
-import { grouped } from './grouped.js';
 import type { NameIndex } from './name-index.js';
 import { oldVersion } from './old-version.js';
 import type { GroupInput, Wanted } from './reconciliation.js';
@@ -68,7 +68,7 @@ export function newVersions(
   { group }: GroupInput,
 ): readonly Wanted[] {
   if (outdated.length === 0) return [];
-  const holders = new Map([...grouped(kept, ({ name }) => name)].map(([name, same]) => [name, same.length]));
+  const holders = new Map([...groupBy(kept, ({ name }) => name)].map(([name, same]) => [name, same.length]));
   return outdated.map((previous) => {
     const left = holders.get(previous.name) ?? 1;
     holders.set(previous.name, left - 1);

@@ -1,8 +1,8 @@
 import type { Allocation } from '@steppe/domain';
 import { isClientTerminal } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { DESCRIPTIONS } from './descriptions.js';
 import { survivorOf } from './disconnect.js';
-import { grouped } from './grouped.js';
 import type { GroupInput, StoppedAllocation } from './reconciliation.js';
 
 /**
@@ -13,7 +13,7 @@ export function withoutReturned(
   kept: readonly Allocation[],
   { allocations, group, nowMs }: GroupInput,
 ): { readonly kept: readonly Allocation[]; readonly stops: readonly StoppedAllocation[] } {
-  const names = grouped(kept, ({ name }) => name);
+  const names = groupBy(kept, ({ name }) => name);
   if (names.size === kept.length) return { kept, stops: [] };
   const known = new Map(allocations.map((each) => [each.id, each]));
   const stops: StoppedAllocation[] = [];
@@ -34,7 +34,7 @@ export function withoutReturned(
     return chosen;
   };
   const oneBy = (same: readonly Allocation[], keyOf: (allocation: Allocation) => string): readonly Allocation[] =>
-    [...grouped(same, keyOf).values()].map(survivor);
+    [...groupBy(same, keyOf).values()].map(survivor);
   const survivors = [...names.values()].flatMap((same) =>
     oneBy(
       oneBy(same, ({ jobModifyIndex }) => String(jobModifyIndex)),

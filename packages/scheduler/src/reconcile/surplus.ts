@@ -1,6 +1,6 @@
 import type { Allocation, TaskGroup } from '@steppe/domain';
 import { allocationIndex, hasStickyVolume } from '@steppe/domain/internal';
-import { grouped } from './grouped.js';
+import { groupBy } from '@steppe/values/internal';
 import { oldVersion } from './old-version.js';
 import { endOf, type GroupInput, type StoppedAllocation } from './reconciliation.js';
 import { isReplaceable } from './reschedule.js';
@@ -60,7 +60,7 @@ export const byIndex = (a: Allocation, b: Allocation): number => allocationIndex
 
 /** All but one of the allocations with the same name: the newest that works, or else the newest. */
 function replacedByCanaries(kept: readonly Allocation[]): readonly Allocation[] {
-  const names = grouped(kept, ({ name }) => name);
+  const names = groupBy(kept, ({ name }) => name);
   if (names.size === kept.length) return [];
   const works = ({ clientStatus }: Allocation): number =>
     Number(clientStatus !== 'unknown' && clientStatus !== 'failed');

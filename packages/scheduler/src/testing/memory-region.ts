@@ -14,6 +14,7 @@ import { withHealth } from '../deployments/deployment-health.js';
 import { deploymentWrites } from '../deployments/deployment-writes.js';
 import { obsoletedBy } from '../leader/eval-feed.js';
 import type { SchedulingStore } from '../leader/scheduling-store.js';
+import { append } from '../placement/placement-context.js';
 import { preemptionWrites } from '../plan/preemption-writes.js';
 import { planWrites } from '../plan/plan-writes.js';
 import { awaitIndex, type AwaitIndexOptions } from '../state/await-index.js';
@@ -316,10 +317,4 @@ export class MemoryRegion implements SchedulingStore {
     this.#index += 1;
     return this.#index;
   }
-}
-
-function append<T>(lists: Map<string, T[]>, key: string, item: T): void {
-  const list = lists.get(key);
-  if (list === undefined) lists.set(key, [item]);
-  else list.push(item);
 }

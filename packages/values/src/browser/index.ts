@@ -11,3 +11,4 @@ export { similarWord } from '../text/similar-word.js';
 export { cleanText } from '../text/decode-text.js';
 export { shorten, shortenQuoted } from '../text/shorten.js';
 export { bindMethods } from '../types/bind-methods.js';
+export { groupBy } from '../types/group-by.js';

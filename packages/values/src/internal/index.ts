@@ -36,6 +36,7 @@ export { fileProblem } from '../errors/file-problem.js';
 export { formatBytes, MIB } from '../text/format-bytes.js';
 export { oneLine, printable } from '../text/printable.js';
 export { bindMethods } from '../types/bind-methods.js';
+export { groupBy, type Some } from '../types/group-by.js';
 export { lazyLibrary } from '../loading/lazy-library.js';
 export type { ValuesErrorDetail } from '../errors/errors.js';
 export { encodeNumber, quote, sortedKeys } from '../json/json.js';

@@ -2,11 +2,12 @@
 // instance with a bad tag. So whatever has unchecked tags is an instance of its own, as is each server of a service.
 import { costBudgetOf, DefinitionGraph, isTrusted } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
+import { groupBy } from '@steppe/values/internal';
 import { READY_HOST } from '../layout.js';
 import { ATTEMPTS, ENABLE, hostRule, routerTags, STICKY_FIELDS } from '../routes.js';
 import { assignHosts, type Holder } from './host-holders.js';
 import { routersOfNamespace } from './namespace-routes.js';
-import { BANDS, groupBy, guardOf, httpsMarkOf, tagsOfRouters, type RankedRouter } from './ranked-routers.js';
+import { BANDS, guardOf, httpsMarkOf, tagsOfRouters, type RankedRouter } from './ranked-routers.js';
 import { termsIn, type RouteTable } from './route-table.js';
 import { sourceOfApp, sourcesOfService, type Server, type Source } from './sources.js';
 

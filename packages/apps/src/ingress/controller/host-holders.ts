@@ -2,7 +2,8 @@
 // tags of jobs name stays with the namespace that has served it first.
 import type { Router } from '@steppe/domain/internal';
 import * as v from 'valibot';
-import { BANDS, groupBy, type Rights } from './ranked-routers.js';
+import { groupBy } from '@steppe/values/internal';
+import { BANDS, type Rights } from './ranked-routers.js';
 import type { RouteTable } from './route-table.js';
 import type { Source } from './sources.js';
 

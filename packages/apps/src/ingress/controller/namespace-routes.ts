@@ -6,8 +6,9 @@ import {
   type DefinitionGraph,
   type Router,
 } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { privateHost } from '../layout.js';
-import { BANDS, groupBy, NamespaceRouters, type RankedRouter, type Rights } from './ranked-routers.js';
+import { BANDS, NamespaceRouters, type RankedRouter, type Rights } from './ranked-routers.js';
 import { ownerOf } from './route-table.js';
 import type { Source } from './sources.js';
 

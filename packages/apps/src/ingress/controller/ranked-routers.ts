@@ -1,5 +1,6 @@
 // Namespaces are kept apart by the order of routers, so that none needs to know the domains of another.
 import type { Router } from '@steppe/domain/internal';
+import { groupBy } from '@steppe/values/internal';
 import { hostRule } from '../routes.js';
 import { hostsRule, ruleText } from './rule-text.js';
 
@@ -200,12 +201,3 @@ export function tagsOfRouters(routers: readonly RankedRouter[]): readonly (reado
 
 /** @param name - as in Traefik's log @returns empty for a router of no app */
 export const ownerOfRouter = (name: string): string => /\d-([\da-f]{16})@nomad$/.exec(name)?.[1] ?? '';
-
-export function groupBy<T, K>(all: Iterable<T>, keyOf: (each: T) => K): ReadonlyMap<K, readonly T[]> {
-  const groups = new Map<K, T[]>();
-  for (const each of all) {
-    const key = keyOf(each);
-    if (groups.get(key)?.push(each) === undefined) groups.set(key, [each]);
-  }
-  return groups;
-}

@@ -1,8 +1,9 @@
 import type { AppRequests as Lines, AppTraffic } from '@steppe/api';
 import type { Clock } from '@steppe/runtime';
+import { groupBy } from '@steppe/values/internal';
 import type { AccessRecord } from './access-records.js';
 import { AppRequests } from './app-requests.js';
-import { groupBy, ownerOfRouter } from './ranked-routers.js';
+import { ownerOfRouter } from './ranked-routers.js';
 import { ownerOf, type RouteTable } from './route-table.js';
 
 interface LoggedApp {

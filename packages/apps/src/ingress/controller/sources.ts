@@ -7,11 +7,10 @@ import {
   type ConfinedTags,
   type Definition,
 } from '@steppe/domain/internal';
-import { LRUCache } from '@steppe/values/internal';
+import { groupBy, LRUCache } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import { shortDigest } from '../certificates.js';
 import { isSticky } from '../routes.js';
-import { groupBy } from './ranked-routers.js';
 import { isHealthy, type Instance, type RouteTable, type Service } from './route-table.js';
 
 const PREFIXES = new LRUCache<string, string>({ max: 1_000 });

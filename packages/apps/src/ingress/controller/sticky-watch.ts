@@ -1,8 +1,8 @@
 // All attempts of a sticky visitor go to one instance. Traefik's passive check would move them, but it also counts the errors
 // of the app, so any visitor could take all instances out.
+import { groupBy } from '@steppe/values/internal';
 import { connect } from 'node:net';
 import { isSticky } from '../routes.js';
-import { groupBy } from './ranked-routers.js';
 import { isHealthy, type Instance, type RouteTable } from './route-table.js';
 
 export const STICKY_PAUSE_MS = 250;

@@ -1,5 +1,7 @@
 import type { GivenBlock, Span } from '@steppe/hcl';
+import { groupBy } from '@steppe/values/internal';
 import type { AnyWireField, AnyWireSchema } from '../../wire/wire-schema.js';
+import { zeroOf } from '../document/zero-value.js';
 import { writtenName } from './schema-shapes.js';
 
 /** A block in the API's JSON, with `null` for values that were not given. */
@@ -24,14 +26,9 @@ function planOf(schema: AnyWireSchema): Plan {
   if (known !== undefined) return known;
   const fields = Object.values(schema.fields);
   // Created in one step, because copying an object that grew key by key takes sixteen times as long.
-  const empty: BlockDocument = Object.fromEntries(fields.map((field) => [field.name, zeroOf(field)]));
-  const byWrittenName = new Map<string, AnyWireField[]>();
-  for (const field of fields) {
-    if (field.written?.isJsonOnly === true) continue;
-    const name = writtenName(field);
-    byWrittenName.set(name, [...(byWrittenName.get(name) ?? []), field]);
-  }
-  const plan = { empty, byWrittenName };
+  const empty: BlockDocument = Object.fromEntries(fields.map((field) => [field.name, absentOf(field)]));
+  const written = fields.filter((field) => field.written?.isJsonOnly !== true);
+  const plan = { empty, byWrittenName: groupBy(written, writtenName) };
   plans.set(schema, plan);
   return plan;
 }
@@ -51,10 +48,10 @@ export class BlockDocuments {
     const document = { ...empty };
     const { values, blocks } = given.content;
     for (const [name, { value }] of values) {
-      for (const field of byWrittenName.get(name) ?? []) document[field.name] = value ?? zeroOf(field);
+      for (const field of byWrittenName.get(name) ?? []) document[field.name] = value ?? absentOf(field);
     }
     if (blocks.length > 0) {
-      for (const [type, found] of blocksByType(blocks)) {
+      for (const [type, found] of groupBy(blocks, ({ type }) => type)) {
         for (const field of byWrittenName.get(type) ?? []) document[field.name] = this.#nested(field, found);
       }
     }
@@ -75,29 +72,6 @@ export class BlockDocuments {
   }
 }
 
-function blocksByType(blocks: readonly GivenBlock[]): ReadonlyMap<string, readonly GivenBlock[]> {
-  const byType = new Map<string, GivenBlock[]>();
-  for (const block of blocks) {
-    const same = byType.get(block.type);
-    if (same === undefined) byType.set(block.type, [block]);
-    else same.push(block);
-  }
-  return byType;
-}
-
 /** JSON value of a field that was not given. */
-function zeroOf({ type, written }: AnyWireField): unknown {
-  if (written?.isAlways !== true) return null;
-  switch (type.kind) {
-    case 'text':
-      return '';
-    case 'flag':
-      return false;
-    case 'integer':
-    case 'decimal':
-    case 'duration':
-      return 0;
-    default:
-      return null;
-  }
-}
+const absentOf = ({ type, written }: AnyWireField): unknown =>
+  written?.isAlways === true && type.kind !== 'list' ? zeroOf(type) : null;
