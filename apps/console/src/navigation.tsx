@@ -95,7 +95,7 @@ export const BUILT_IN: readonly Section[] = [
     icon: Activity,
     href: '/agent',
     key: 'm',
-    aliases: ['Monitor', 'Profile', 'Configuration'],
+    aliases: ['Monitor', 'Profile', 'Heap', 'Stalls', 'Configuration'],
     page: later(async () => (await import('./pages/agent.js')).Agent),
   },
   {

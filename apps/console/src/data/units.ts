@@ -12,3 +12,7 @@ export const formatMhz = (mhz: number): string =>
 /** A count with its noun, which has a regular plural. */
 export const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
+
+/** A length of time with its unit. */
+export const formatSeconds = (seconds: number): string =>
+  seconds < 1 ? `${Number((seconds * 1_000).toPrecision(2))} ms` : `${Number(seconds.toFixed(1))} s`;

@@ -10,6 +10,7 @@ import { Tabs, useTab } from '../parts/tabs.js';
 import { AgentChoice } from './agent/agent-choice.js';
 import { AgentLog } from './agent/agent-log.js';
 import { Profiles } from './agent/profiles.js';
+import { Runtime } from './agent/runtime.js';
 import { Schedulers } from './agent/schedulers.js';
 import type { Target } from './agent/target.js';
 
@@ -38,7 +39,7 @@ function factsOf(config: Readonly<Record<string, unknown>>): readonly Fact[] {
   ];
 }
 
-/** The log, CPU profile and settings of an agent. The agent is in the address, so that a view can be shared. */
+/** The log, profiles and settings of an agent. The agent is in the address, so that a view can be shared. */
 export function Agent() {
   const [{ of: chosen = '' }, change] = useQuery();
   const [kind, name = ''] = chosen.split(':');
@@ -57,7 +58,10 @@ export function Agent() {
       {tab === 'logs' ? <AgentLog target={target} /> : null}
       {/* Profiles stay while the user looks at another tab. */}
       <div hidden={tab !== 'profile'}>
-        <Profiles key={chosen} target={target} />
+        <div key={chosen} class="stack">
+          {tab === 'profile' ? <Runtime target={target} /> : null}
+          <Profiles target={target} />
+        </div>
       </div>
       {tab === 'settings' ? (
         <div class="stack">

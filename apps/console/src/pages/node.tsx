@@ -1,5 +1,6 @@
 import type { Allocation, Node as NodeObject } from '@steppe/api';
 import { Link, useParams } from 'wouter-preact';
+import { agentLink } from '../data/agent-link.js';
 import { shortened } from '../data/message-text.js';
 import type { Live } from '../data/live-query.js';
 import { newestPage } from '../data/newest-page.js';
@@ -75,6 +76,7 @@ function factsOf({ ID, HTTPAddr, Datacenter, NodePool, NodeClass, Attributes }: 
         <Version build={build} installed={Attributes['unique.steppe.installed_version']} />
       ),
     ],
+    ['Agent', <Link href={agentLink('node', ID)}>Log and profiles</Link>],
   ];
 }
 

@@ -1,6 +1,7 @@
 import type { NodeListStub } from '@steppe/api';
 import { Cpu } from 'lucide-preact';
 import { Link } from 'wouter-preact';
+import { agentLink } from '../data/agent-link.js';
 import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { versionOrder } from '../parts/cell-order.js';
@@ -79,6 +80,7 @@ export function Nodes() {
       by: (node) => versionOrder(node.Version),
       show: (node) => <Version build={node.Version} installed={node.InstalledVersion} />,
     },
+    { name: 'Agent', isMinor: true, show: ({ ID }) => <Link href={agentLink('node', ID)}>Open</Link> },
   ];
   const isFiltered = filter !== '' || from !== '';
   return (

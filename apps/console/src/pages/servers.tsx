@@ -1,4 +1,6 @@
 import { Server } from 'lucide-preact';
+import { Link } from 'wouter-preact';
+import { agentLink } from '../data/agent-link.js';
 import { useAllowed } from '../data/use-allowed.js';
 import { useLive } from '../data/use-live.js';
 import { useMembers } from '../data/use-members.js';
@@ -45,9 +47,9 @@ function ServerTable({ rows, hasLeader }: { readonly rows: readonly ServerRow[];
           name: 'Name',
           by: ({ name }) => name,
           show: ({ name }) => (
-            <span class="server-name" title={name}>
+            <Link class="server-name" title={name} href={agentLink('server', name)}>
               {name}
-            </span>
+            </Link>
           ),
         },
         {

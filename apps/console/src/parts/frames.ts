@@ -23,3 +23,18 @@ export function framesOf(collapsed: string): Frame {
   }
   return root;
 }
+
+/** Each function with the amount that it has itself, without those that it called; the largest first. */
+export function ownAmounts(root: Frame): readonly (readonly [name: string, amount: number])[] {
+  const amounts = new Map<string, number>();
+  const frames = [...root.called.values()];
+  for (const { name, count, called } of frames) {
+    let own = count;
+    for (const next of called.values()) {
+      own -= next.count;
+      frames.push(next);
+    }
+    if (own > 0) amounts.set(name, (amounts.get(name) ?? 0) + own);
+  }
+  return [...amounts].toSorted(([, a], [, b]) => b - a);
+}

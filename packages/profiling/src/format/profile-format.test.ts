@@ -58,7 +58,8 @@ describe('formats', () => {
     ['speedscope', 'binary', 'heap.speedscope.json'],
     ['html', 'html', undefined],
   ] as const)('%s is %s named %s', async (format, contentKind, filename) => {
-    const { bytes, ...rest } = await formatProfile(SAMPLE_PROFILE, format, 'heap');
+    const { bytes, comments, ...rest } = await formatProfile(SAMPLE_PROFILE, format, 'heap');
+    expect(comments).toBe(format === 'collapsed' ? SAMPLE_PROFILE.comments : undefined);
     expect(bytes.length).toBeGreaterThan(50);
     expect(rest).toEqual(filename === undefined ? { contentKind } : { contentKind, filename });
   });

@@ -22,6 +22,8 @@ export interface FormattedProfile {
   readonly contentKind: 'binary' | 'text' | 'html';
   /** Set for binary results. */
   readonly filename?: string;
+  /** Set for `collapsed`, which has no place for the profile's comments, such as that it has few samples. */
+  readonly comments?: readonly string[];
 }
 
 /** Parses the name of a format. @throws PROFILE_FORMAT_INVALID with the value and the valid names */
@@ -38,7 +40,8 @@ export async function formatProfile(
   format: StackFormat,
   name: string,
 ): Promise<FormattedProfile> {
-  return { bytes: await encode(profile, format, name), ...describeFormat(format, name) };
+  const comments = format === 'collapsed' && { comments: profile.comments };
+  return { bytes: await encode(profile, format, name), ...describeFormat(format, name), ...comments };
 }
 
 /** The content type and file name of a profile in a format. */

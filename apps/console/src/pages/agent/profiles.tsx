@@ -1,47 +1,131 @@
 import { UnexpectedResponse } from '@steppe/api';
-import { Flame } from 'lucide-preact';
+import { Download, Flame, Hourglass, MemoryStick, type LucideIcon } from 'lucide-preact';
+import type { ComponentChildren } from 'preact';
 import { useState } from 'preact/hooks';
-import { readText } from '../../data/read-text.js';
+import { client } from '../../data/client.js';
+import { readBody } from '../../data/read-text.js';
+import { saveFile } from '../../data/save-file.js';
+import { formatBytes, formatSeconds } from '../../data/units.js';
 import { hasAcl, useAllowed } from '../../data/use-allowed.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
-import { Empty } from '../../parts/empty.js';
-import { FlameGraph } from '../../parts/flame-graph.js';
-import { framesOf, type Frame } from '../../parts/frames.js';
+import { framesOf } from '../../parts/frames.js';
+import { ProfileView, type Capture } from './profile-view.js';
 import type { Target } from './target.js';
 
 const PROFILE_SECONDS = 3;
 
-/** Takes CPU profiles of an agent, and compares the last two. */
+interface ProfileKind {
+  /** The last segment of its path. */
+  readonly name: string;
+  readonly seconds?: number;
+  readonly title: string;
+  readonly action: string;
+  readonly icon: LucideIcon;
+  readonly purpose: string;
+  /** The quantity that the widths of its flame graph divide. */
+  readonly measure: string;
+  readonly format: (amount: number) => string;
+}
+
+const formatNanoseconds = (ns: number): string => formatSeconds(ns / 1e9);
+
+const CPU: ProfileKind = {
+  name: 'profile',
+  seconds: PROFILE_SECONDS,
+  title: 'CPU profile',
+  action: `Profile the CPU for ${PROFILE_SECONDS} seconds`,
+  icon: Flame,
+  purpose: 'Shows where the agent spends its CPU time. Take a second profile to compare them.',
+  measure: 'the time',
+  format: formatNanoseconds,
+};
+
+const HEAP: ProfileKind = {
+  name: 'heap',
+  title: 'Heap profile',
+  action: 'Profile the heap',
+  icon: MemoryStick,
+  purpose: 'Shows which functions allocated the memory that is in use. A second profile shows what has grown.',
+  measure: 'the memory',
+  format: formatBytes,
+};
+
+const BLOCK: ProfileKind = {
+  name: 'block',
+  title: 'Block profile',
+  action: 'Show stalls',
+  icon: Hourglass,
+  purpose: 'Shows which functions have stalled the event loop since the agent started.',
+  measure: 'the stalls',
+  format: formatNanoseconds,
+};
+
+/** The CPU, heap and block profiles of an agent. */
 export function Profiles({ target }: { readonly target: Target }) {
-  const isAllowed = useAllowed('GET /v1/agent/pprof/profile');
-  const [profiles, setProfiles] = useState<readonly Frame[]>([]);
-  const [latest, before] = profiles;
-  const capture = async (): Promise<undefined> => {
-    const asked = { ...target, rest: 'profile', seconds: PROFILE_SECONDS, format: 'collapsed' };
-    const text = await readText('/v1/agent/pprof/{rest}', asked).catch((error: unknown) => {
-      if (hasAcl || !(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
-      throw new Error('Profiling requires "enable_debug = true" in the agent configuration.');
-    });
-    setProfiles((earlier) => [framesOf(text), ...earlier].slice(0, 2));
+  const saveSnapshot = async (): Promise<undefined> => {
+    const name = `${target.node_id ?? target.server_id ?? 'agent'}.heapsnapshot`;
+    await saveFile(name, '/v1/agent/pprof/heapsnapshot', target).catch(explainDenial);
     return undefined;
   };
-  const action = (
-    <Action kind="primary" icon={Flame} run={capture}>{`Profile the CPU for ${PROFILE_SECONDS} seconds`}</Action>
+  return (
+    <>
+      <ProfileCard kind={CPU} target={target} />
+      <ProfileCard kind={HEAP} target={target}>
+        <Action
+          icon={Download}
+          needs="GET /v1/agent/pprof/heapsnapshot"
+          run={saveSnapshot}
+          consequence="The agent stands still while it writes the snapshot, and the file has all of its secrets. Chrome's developer tools show what retains each object."
+        >
+          Download a snapshot
+        </Action>
+      </ProfileCard>
+      <ProfileCard kind={BLOCK} target={target} />
+    </>
+  );
+}
+
+interface ProfileCardProps {
+  readonly kind: ProfileKind;
+  readonly target: Target;
+  /** Further actions. */
+  readonly children?: ComponentChildren;
+}
+
+/** Takes profiles of one kind, and compares the last two. */
+function ProfileCard({ kind, target, children }: ProfileCardProps) {
+  const isAllowed = useAllowed(`GET /v1/agent/pprof/${kind.name}`);
+  const [[latest, before], setCaptures] = useState<readonly Capture[]>([]);
+  const capture = async (): Promise<undefined> => {
+    const asked = { ...target, seconds: kind.seconds, format: 'collapsed' };
+    const response = await client.download(`/v1/agent/pprof/${kind.name}`, asked).catch(explainDenial);
+    const comments = response.header('x-steppe-profile-comments')?.split('\t') ?? [];
+    const profile = framesOf(await readBody(response));
+    setCaptures((earlier) => [{ profile, comments }, ...earlier].slice(0, 2));
+    return undefined;
+  };
+  const actions = (
+    <>
+      {children}
+      <Action kind={kind === CPU ? 'primary' : undefined} icon={kind.icon} run={capture}>
+        {kind.action}
+      </Action>
+    </>
   );
   return (
-    <Card title="CPU profile" actions={isAllowed ? action : undefined}>
+    <Card title={kind.title} actions={isAllowed ? actions : undefined}>
       {latest === undefined ? (
-        <Empty icon={Flame} title="No profile yet.">
-          <p>
-            {isAllowed
-              ? 'A profile shows where the agent spends its CPU time. Take a second one to compare them.'
-              : 'Profiling needs a token with the policy agent:write.'}
-          </p>
-        </Empty>
+        <p class="quiet">{isAllowed ? kind.purpose : 'Profiling needs a token with the policy agent:write.'}</p>
       ) : (
-        <FlameGraph profile={latest} {...(before === undefined ? {} : { before })} />
+        <ProfileView {...kind} latest={latest} before={before} />
       )}
     </Card>
   );
+}
+
+/** Without ACLs, a denial has only one cause. */
+function explainDenial(error: unknown): never {
+  if (hasAcl || !(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
+  throw new Error('Profiling requires "enable_debug = true" in the agent configuration.');
 }

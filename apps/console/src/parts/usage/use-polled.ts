@@ -17,11 +17,12 @@ export interface Polled<T> {
 /**
  * Polls a value that changes with time, so that a blocking query cannot wait for it.
  * @param key - changes with what is read; `undefined` for nothing
+ * @param pauseMs - between two reads; a function gets the value that was read
  */
 export function usePolled<T>(
   key: string | undefined,
   read: (signal: AbortSignal) => Promise<T>,
-  pauseMs: number,
+  pauseMs: number | ((value: T | undefined) => number),
 ): Polled<T> {
   const [polled, setPolled] = useState<Polled<T>>({});
   const [session, setSession] = useState(0);
@@ -45,7 +46,8 @@ export function usePolled<T>(
         );
         if (signal.aborted) return;
         setPolled(({ value }) => ({ value, ...result }));
-        timer = setTimeout(() => void poll(), isRefused(result.error) ? REFUSED_PAUSE_MS : pauseMs);
+        const usualMs = typeof pauseMs === 'number' ? pauseMs : pauseMs(result.value);
+        timer = setTimeout(() => void poll(), isRefused(result.error) ? REFUSED_PAUSE_MS : usualMs);
       };
       signal.addEventListener('abort', () => clearTimeout(timer));
       void poll();

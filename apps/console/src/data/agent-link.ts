@@ -1,0 +1,3 @@
+/** The address of an agent's page. @param name - the name of a server, or the ID of a node */
+export const agentLink = (kind: 'server' | 'node', name: string): string =>
+  `/agent?of=${kind}:${encodeURIComponent(name)}`;
