@@ -9,6 +9,7 @@ import {
 import { followInterface } from '@steppe/config/internal';
 import type { LoadedExtension } from '@steppe/extension';
 import { abandonLookups } from '@steppe/runtime/internal';
+import { trackOrigins } from '@steppe/profiling';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { stateDirs } from '../identity/create-identity.js';
@@ -32,6 +33,8 @@ export async function runAgentCommand(
   process: NodeJS.Process,
   create: AgentFactory,
 ): Promise<number> {
+  // This process is the agent's own, and extensions may create timers as soon as they are loaded.
+  trackOrigins();
   const agentProcess = nodeProcess(process);
   const { failureCode = 1 } = agentProcess;
   const load = (): LoadedConfig =>

@@ -1,6 +1,7 @@
 import type { CheckResult } from '@steppe/domain';
 import type { DiskExport } from '@steppe/domain/internal';
 import type { Phase, Startable } from '@steppe/runtime';
+import { BackgroundWork } from '@steppe/runtime/internal';
 import type { Secret } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 import { setMaxListeners } from 'node:events';
@@ -77,7 +78,7 @@ export class ClientRuntimeImpl implements ClientRuntime, Startable {
     this.#running = Promise.all([
       // A restored CSI plugin may have changed it.
       session.run(localNode.registration ?? registration, lifetime),
-      collector.run(lifetime),
+      BackgroundWork.loop('collect ended allocations', collector.run(lifetime)),
       diskPressure?.run(lifetime),
     ]);
   }

@@ -1,7 +1,7 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import { KEPT_DATA_NOTICE } from '@steppe/domain/internal';
 import { Deferred, sleep, type Clock, type Logger, type Metrics, type Random } from '@steppe/runtime';
-import { ProgressProbe, withSignals } from '@steppe/runtime/internal';
+import { BackgroundWork, ProgressProbe, withSignals } from '@steppe/runtime/internal';
 import { AllocWatch } from '../alloc/alloc-watch.js';
 import type { Allocations } from '../alloc/allocations.js';
 import type { DiskPressure } from '../gc/disk-pressure.js';
@@ -182,8 +182,7 @@ export class NodeSession {
     this.#lifetime = lifetime;
     this.#progress.start();
     return Promise.all([
-      this.#heartbeats
-        .run(registration, lifetime)
+      BackgroundWork.loop('send heartbeats', this.#heartbeats.run(registration, lifetime))
         .then(() => Promise.all([this.#signedIdentity.flush(), discovery.remembered.settled()])),
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
       localNode.watchFingerprints(onChange, lifetime),
@@ -191,7 +190,7 @@ export class NodeSession {
       localNode.hostVolumes?.run(onChange, lifetime),
       this.#watchVolumes(onChange, lifetime),
       rebalancer.run(lifetime),
-      this.#watchAllocations(lifetime),
+      BackgroundWork.loop('watch allocations', this.#watchAllocations(lifetime)),
     ]);
   }
 

@@ -1,4 +1,4 @@
-import { AbortScope } from '@steppe/runtime/internal';
+import { AbortScope, BackgroundWork } from '@steppe/runtime/internal';
 import type { RouteAccess } from '../access/route-access.js';
 import { apiError } from '../errors/api-error.js';
 import type { JsonSchema } from '../openapi/json-schema.js';
@@ -42,8 +42,10 @@ export function whileAllowed(reply: Reply, request: ApiRequest<never>, call: Api
     return {
       ...reply,
       // The scope needs no release, because the request's signal aborts when the request ends.
-      run: (sink, { signal }) =>
-        reply.run(sink, { signal: new AbortScope({ signals: [signal, request.signal] }).signal }),
+      run: (sink, { signal }) => {
+        const running = reply.run(sink, { signal: new AbortScope({ signals: [signal, request.signal] }).signal });
+        return new BackgroundWork('request', `${call.method} ${request.contract?.path ?? ''}`, 'streaming').until(running);
+      },
     };
   }
   if (request.isEnded && !call.signal.aborted) throw request.signal.reason as Error;

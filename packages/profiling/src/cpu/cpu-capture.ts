@@ -22,21 +22,32 @@ export interface ThreadCpuProfile {
   readonly profile: Profiler.Profile;
 }
 
+export interface CpuCapture {
+  /** The thread of the capture comes first. */
+  readonly threads: readonly ThreadCpuProfile[];
+  /** The workers that have exited or did not answer, whose samples are lost. */
+  readonly missed: readonly string[];
+}
+
 /**
  * Samples this thread for the given time, and from the main thread also all workers. Workers that start during the capture
- * are included; those that exit or do not answer contribute nothing. Rejects with the signal's reason as soon as it aborts.
+ * are included. Rejects with the signal's reason as soon as it aborts.
  * In either case, nothing keeps running.
  */
 export async function captureCpu(
   { durationMs, intervalMs }: CpuCaptureOptions,
   ends: CaptureEnds,
-): Promise<readonly ThreadCpuProfile[]> {
+): Promise<CpuCapture> {
   const { clock, signal } = ends;
   signal.throwIfAborted();
   const interval = Math.round(intervalMs * 1_000);
   const session = await openSession();
   try {
-    const workers = new WorkerSessions(session, (worker) => startWorker(worker, interval));
+    const missed = new Set<string>();
+    const workers = new WorkerSessions(session, (worker) => {
+      missed.add(worker.threadName);
+      startWorker(worker, interval);
+    });
     await session.post('Profiler.enable');
     await session.post('Profiler.setSamplingInterval', { interval });
     await session.post('Profiler.start');
@@ -45,7 +56,8 @@ export async function captureCpu(
     const collected = workers.workers.map((worker) => stopWorker(worker, clock));
     const { profile } = await session.post('Profiler.stop');
     const others = (await Promise.all(collected)).filter((each) => each !== undefined);
-    return [{ thread: OWN_THREAD, profile }, ...others];
+    for (const { thread } of others) missed.delete(thread);
+    return { threads: [{ thread: OWN_THREAD, profile }, ...others], missed: [...missed] };
   } finally {
     session.disconnect();
   }

@@ -1,5 +1,8 @@
-import { afterEach, describe, expect, test } from '@jest/globals';
+import { afterEach, describe, expect, jest, test } from '@jest/globals';
+import { Deferred, Lifecycle, silentLogger } from '@steppe/runtime';
+import { Duty } from '@steppe/runtime/internal';
 import { eventually, SimClock } from '@steppe/testing';
+import { Worker } from 'node:worker_threads';
 import { SourcePositions } from '../stack/source-positions.js';
 import { decodeProfile, totalOf } from '../testing/decode-profile.js';
 import { keepBusy, newTestProfiler } from '../testing/test-profiler.js';
@@ -10,6 +13,9 @@ const cleanups: (() => unknown)[] = [];
 afterEach(async () => {
   for (const cleanup of cleanups.splice(0)) await cleanup();
 });
+
+const dump = async (): Promise<string> =>
+  Buffer.from((await newTestProfiler().profiler.lookup('goroutine', { debug: 2 })).bytes).toString();
 
 describe('goroutine profile', () => {
   test('the binary format includes threads, tasks and resources', async () => {
@@ -30,15 +36,40 @@ describe('goroutine profile', () => {
     task.end();
   });
 
-  test('shows what the main thread does', async () => {
-    const { profiler } = newTestProfiler();
-    cleanups.push(keepBusy());
-    // A sample may hit a garbage collection.
+  test('shows what a busy worker does, and that another is idle', async () => {
+    const programs = { busy: '(function spin() { for (;;); })()', idle: 'setInterval(() => {}, 1e6)' };
+    for (const [name, code] of Object.entries(programs)) {
+      const worker = new Worker(code, { eval: true, name });
+      cleanups.push(() => worker.terminate());
+    }
     await eventually(async () => {
-      const { samples } = decodeProfile((await profiler.lookup('goroutine')).bytes);
-      const main = samples.find(({ labels }) => labels['thread'] === 'main');
-      expect(main?.functions).toContain('burnInHotFunction');
+      const text = await dump();
+      expect(text).toMatch(/\[running\]:\nspin\(\)\n/);
+      expect(text).toMatch(/\[idle\]:\nworker \d+ idle event loop/);
     });
+  });
+
+  test('lists a duty with its state and origin, and a start, each until it ends', async () => {
+    const duty = new Duty({ task: 'renew leases', round: () => undefined }, { clock: new SimClock() });
+    const started = new Deferred<void>();
+    const part = { name: 'cache', phase: 'work', start: () => started.promise, stop: async () => {} } as const;
+    const starting = new Lifecycle([part], {}, { clock: new SimClock(), logger: silentLogger }).start();
+    duty.start();
+    const during = await dump();
+    expect(during).toMatch(/\[waiting.*\nrenew leases\(\)\n.*\n.*\n\t.*goroutine-profile\.test\.ts:/);
+    expect(during).toMatch(/\[starting.*\nstart cache\(\)\n/);
+    started.resolve();
+    await Promise.all([duty.stop(), starting]);
+    expect(await dump()).not.toMatch(/renew leases|start cache/);
+  });
+
+  test('parallel callers share one list, in which equal tasks are one entry', async () => {
+    const { profiler, tasks } = newTestProfiler();
+    for (let i = 0; i < 3; i += 1) tasks.register('poll');
+    const list = jest.spyOn(tasks, 'list');
+    const [first] = await Promise.all(Array.from({ length: 90 }, () => profiler.lookup('goroutine', { debug: 2 })));
+    expect(list).toHaveBeenCalledTimes(1);
+    expect(Buffer.from(first?.bytes ?? []).toString()).toContain('3 of them]:\npoll()');
   });
 
   test('has text formats', async () => {

@@ -1,117 +1,81 @@
 import type { Clock } from '@steppe/runtime';
-import { captureCpu } from '../cpu/cpu-capture.js';
-import { cpuSamples } from '../cpu/cpu-samples.js';
-import type { ProcessFacts } from '../profiler/process-facts.js';
+import { abortable } from '@steppe/runtime/internal';
 import type { ProfileContribution, ProfileRequest } from '../profiler/profile-contribution.js';
-import type { SourcePositions } from '../stack/source-positions.js';
-import type { Frame, StackProfile, StackSample } from '../stack/stack-profile.js';
+import { runInSlices } from '../stack/run-in-slices.js';
+import type { StackProfile, StackSample } from '../stack/stack-profile.js';
 import { textRecords } from '../stack/text-records.js';
-import type { TaskRegistry } from './task-registry.js';
+import { listActivities, type Activity, type ActivitySources } from './activities.js';
+import { readWorkerStacks } from './thread-stacks.js';
+import { resourceSampler } from './track-origins.js';
 
-/** A short capture of about twenty samples to see what each thread is doing. */
-const LOOK = { durationMs: 20, intervalMs: 1 };
-
-export interface GoroutineProfileDeps {
-  readonly tasks: TaskRegistry;
-  readonly process: ProcessFacts;
-  readonly positions: SourcePositions;
+export interface GoroutineProfileDeps extends ActivitySources {
   readonly clock: Clock;
 }
 
-/** An ongoing activity that would be a goroutine in Go. */
-interface Activity {
-  readonly kind: 'thread' | 'task' | 'libuv';
-  readonly state: string;
-  readonly count: number;
-  readonly stack: readonly Frame[];
-  readonly labels: Readonly<Record<string, string>>;
-}
+const UNTRACKED = 'the origins of timers and sockets are not recorded: a program records them with trackOrigins()';
 
-/**
- * The profile `goroutine`: JavaScript threads with their current stacks, registered tasks with their origin, and the
- * resources libuv waits for, by type. Unregistered promises cannot be listed.
- */
+/** The profile `goroutine`: the JavaScript threads, the background work, and the timers and sockets of the process. */
 export class GoroutineProfile implements ProfileContribution {
   readonly name = 'goroutine';
   readonly #deps: GoroutineProfileDeps;
+  #running: Promise<unknown> = Promise.resolve();
+  #next: Promise<readonly Activity[]> | undefined;
 
   constructor(deps: GoroutineProfileDeps) {
     this.#deps = deps;
   }
 
   async collect({ debug, signal }: ProfileRequest): Promise<StackProfile | string> {
-    const activities = [...(await this.#captureThreads(signal)), ...this.#tasks(), ...this.#resources()];
-    if (debug >= 2) return panicForm(activities);
-    const samples = activities.map(({ kind, state, count, stack, labels }): StackSample => {
-      return { stack, values: [count], labels: { kind, state, ...labels } };
-    });
+    const activities = await abortable(this.#shareNextList(), signal);
+    if (debug >= 2) return activities.map(panicForm).join('\n');
+    const samples = activities.map(sampleOf);
     if (debug === 1) {
       const total = activities.reduce((sum, { count }) => sum + count, 0);
       return `goroutine profile: total ${total}\n${textRecords(samples, ({ values }) => `${values[0]}`)}`;
     }
+    const isEstimate = activities.some((activity) => activity.isEstimate);
     return {
       sampleTypes: [{ type: 'goroutine', unit: 'count' }],
       periodType: { type: 'goroutine', unit: 'count' },
       period: 1,
       timeMs: this.#deps.clock.now(),
       durationMs: 0,
-      comments: ['threads, registered tasks and libuv resources; unregistered promises do not appear'],
+      comments: [
+        ...(resourceSampler() === undefined ? [UNTRACKED] : []),
+        ...(isEstimate ? ['frequent timers and sockets are sampled, so their counts are estimates'] : []),
+      ],
       samples,
     };
   }
 
-  async #captureThreads(signal: AbortSignal): Promise<Activity[]> {
-    const { clock, positions } = this.#deps;
-    const threads = await captureCpu(LOOK, { clock, signal });
-    return threads.map((thread) => {
-      const { thread: name } = thread;
-      // The most frequent stack represents the whole capture.
-      const [busiest] = cpuSamples(thread, positions, (hits) => [hits]).toSorted(
-        (a, b) => (b.values[0] ?? 0) - (a.values[0] ?? 0),
-      );
-      return {
-        kind: 'thread',
-        state: busiest === undefined ? 'idle' : 'running',
-        count: 1,
-        stack: busiest?.stack ?? [{ functionName: `${name} event loop`, file: '', line: 0 }],
-        labels: { thread: name },
-      };
+  /** One list is made at a time, and all callers that arrive meanwhile share the next one. */
+  #shareNextList(): Promise<readonly Activity[]> {
+    if (this.#next !== undefined) return this.#next;
+    const next = this.#running.then(async () => {
+      this.#next = undefined;
+      return runInSlices(listActivities(await readWorkerStacks(this.#deps.clock), this.#deps));
     });
-  }
-
-  #tasks(): Activity[] {
-    const { tasks } = this.#deps;
-    const listed = tasks.list().map(({ name, state, ageMs, site }): Activity => {
-      const stack = [{ functionName: name, file: '', line: 0 }, ...site];
-      return { kind: 'task', state, count: 1, stack, labels: { task: name, age: `${Math.round(ageMs / 1_000)}s` } };
-    });
-    if (tasks.overflow === 0) return listed;
-    const stack = [{ functionName: 'tasks above the limit of the registry', file: '', line: 0 }];
-    return [...listed, { kind: 'task', state: 'unlisted', count: tasks.overflow, stack, labels: {} }];
-  }
-
-  #resources(): Activity[] {
-    const counts = new Map<string, number>();
-    for (const type of this.#deps.process.activeResources()) counts.set(type, (counts.get(type) ?? 0) + 1);
-    return [...counts].map(([type, count]) => ({
-      kind: 'libuv',
-      state: 'waiting',
-      count,
-      stack: [{ functionName: `libuv.${type}`, file: '', line: 0 }],
-      labels: {},
-    }));
+    this.#running = next.then(() => undefined, () => undefined);
+    return (this.#next = next);
   }
 }
 
-/** Formats activities the way Go prints goroutines in a panic. */
-function panicForm(activities: readonly Activity[]): string {
-  return activities
-    .map(({ kind, state, count, stack, labels: { thread } }, i) => {
-      // Threads are always running, like the goroutine that prints a panic.
-      const remarks = [kind === 'thread' ? 'running' : state, ...(count > 1 ? [`${count} of them`] : [])];
-      const head = `goroutine ${i + 1} [${remarks.join(', ')}]:\n`;
-      const frames = stack.map(({ functionName, file, line }) => `${functionName}()\n\t${file}:${line} +0x0\n`);
-      return head + frames.join('') + (thread === undefined ? '' : `on thread ${thread}\n`);
-    })
-    .join('\n');
+const secondsOf = (ms: number): string => `${Math.round(ms / 1_000)}s`;
+
+function sampleOf({ kind, state, count, stack, ageMs, labels }: Activity): StackSample {
+  const age = ageMs === undefined ? {} : { age: secondsOf(ageMs) };
+  return { stack, values: [count], labels: { kind, state, ...labels, ...age } };
+}
+
+/** Formats an activity the way Go prints a goroutine in a panic. */
+function panicForm({ state, count, isEstimate, ageMs = 0, stack, labels }: Activity, index: number): string {
+  const remarks = [
+    state,
+    ...(labels?.['callback'] === undefined ? [] : [`calls ${labels['callback']}`]),
+    ...(ageMs >= 1_000 ? [secondsOf(ageMs)] : []),
+    ...(count > 1 ? [`${isEstimate === true ? 'about ' : ''}${count} of them`] : []),
+  ];
+  const frames = stack.map(({ functionName, file, line }) => `${functionName}()\n\t${file}:${line} +0x0\n`);
+  const thread = labels?.['thread'] === undefined ? '' : `on thread ${labels['thread']}\n`;
+  return `goroutine ${index + 1} [${remarks.join(', ')}]:\n${frames.join('')}${thread}`;
 }

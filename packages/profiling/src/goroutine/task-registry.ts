@@ -1,4 +1,5 @@
 import type { Clock } from '@steppe/runtime';
+import { CallStack } from '@steppe/runtime/internal';
 import type { SourcePositions } from '../stack/source-positions.js';
 import type { Frame } from '../stack/stack-profile.js';
 
@@ -42,11 +43,16 @@ export interface TaskRegistry {
   readonly overflow: number;
 }
 
+/** A task of the built-in registry. Its `site` is resolved when it is read, so the maps of `origin` can be loaded first. */
+export interface ListedTask extends Task {
+  readonly origin: CallStack;
+}
+
 interface Entry {
   readonly name: string;
   state: string;
   readonly since: number;
-  readonly callers: Callers;
+  readonly origin: CallStack;
 }
 
 export class TaskRegistryImpl implements TaskRegistry {
@@ -81,7 +87,9 @@ export class TaskRegistryImpl implements TaskRegistry {
         },
       };
     }
-    const entry: Entry = { name, state, since: this.#clock.monotonic(), callers: new Callers() };
+    // oxlint-disable-next-line typescript/unbound-method -- it only marks the start of the stack
+    const origin = new CallStack(SITE_FRAMES, TaskRegistryImpl.prototype.register);
+    const entry: Entry = { name, state, since: this.#clock.monotonic(), origin };
     this.#entries.add(entry);
     return {
       setState: (next) => {
@@ -91,46 +99,17 @@ export class TaskRegistryImpl implements TaskRegistry {
     };
   }
 
-  list(): readonly Task[] {
+  list(): readonly ListedTask[] {
+    const positions = this.#positions;
     const now = this.#clock.monotonic();
-    return [...this.#entries].map(({ name, state, since, callers }) => ({
+    return [...this.#entries].map(({ name, state, since, origin }) => ({
       name,
       state,
       ageMs: now - since,
-      site: callers.frames(this.#positions),
+      origin,
+      get site() {
+        return origin.calls.map((call) => positions.frameOf(call));
+      },
     }));
-  }
-}
-
-/** The raw stack of its construction, resolved only when it is read. */
-class Callers {
-  readonly stack?: unknown;
-
-  constructor() {
-    const limit = Error.stackTraceLimit;
-    // The first frames are this constructor and `register`.
-    Error.stackTraceLimit = SITE_FRAMES + 2;
-    Error.captureStackTrace(this);
-    Error.stackTraceLimit = limit;
-  }
-
-  frames(positions: SourcePositions): Frame[] {
-    // V8 formats a stack on first access. This temporarily replaces its formatter to get the raw frames.
-    const formatter: unknown = Reflect.get(Error, 'prepareStackTrace');
-    Error.prepareStackTrace = (_error, sites) => sites;
-    let sites: readonly NodeJS.CallSite[];
-    try {
-      sites = (this.stack as readonly NodeJS.CallSite[] | undefined) ?? [];
-    } finally {
-      Reflect.set(Error, 'prepareStackTrace', formatter);
-    }
-    return sites.slice(2).map((site) =>
-      positions.frameOf({
-        functionName: site.getFunctionName() ?? '',
-        url: site.getFileName() ?? '',
-        lineNumber: (site.getLineNumber() ?? 0) - 1,
-        columnNumber: (site.getColumnNumber() ?? 1) - 1,
-      }),
-    );
   }
 }

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { captureCpu } from '../cpu/cpu-capture.js';
-import { cpuProfile } from '../cpu/cpu-profile.js';
+import { cpuComments, cpuProfile, loadCpuMaps } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
 import { keepAlive } from '../inspector/inspector-session.js';
 import { StackTotals } from '../stack/stack-totals.js';
@@ -26,6 +26,10 @@ export interface ProfileHistoryDeps {
   readonly positions: SourcePositions;
 }
 
+interface Piece extends StackProfile {
+  readonly missed: readonly string[];
+}
+
 /** Maximum number of distinct stacks per piece; a busy agent has a few hundred. */
 const MAX_STACKS = 2_000;
 
@@ -41,7 +45,7 @@ export class ProfileHistory implements Startable {
   readonly #pieceMs: number;
   readonly #deps: ProfileHistoryDeps;
   readonly #stop = new AbortController();
-  #pieces: StackProfile[] = [];
+  #pieces: Piece[] = [];
   #piece: Promise<void> | undefined;
   #enough = new AbortController();
   #running: Promise<void> | undefined;
@@ -80,13 +84,15 @@ export class ProfileHistory implements Startable {
     const pieces = this.#pieces.filter(({ timeMs, durationMs }) => timeMs + durationMs > now - ms);
     const totals = new StackTotals(MAX_STACKS);
     for (const { samples } of pieces) for (const sample of samples) totals.add(sample);
+    const samples = totals.samples();
+    const missed = [...new Set(pieces.flatMap((piece) => piece.missed))];
     const empty = cpuProfile([], this.#deps.positions, { timeMs: now, durationMs: 0, intervalMs: this.#intervalMs });
     return {
       ...empty,
       timeMs: pieces[0]?.timeMs ?? now,
       durationMs: pieces.reduce((sum, { durationMs }) => sum + durationMs, 0),
-      comments: [`sampled continuously, one sample per ${this.#intervalMs} ms and thread`, ...empty.comments],
-      samples: totals.samples(),
+      comments: [`sampled continuously, one sample per ${this.#intervalMs} ms and thread`, ...cpuComments(samples, missed)],
+      samples,
     };
   }
 
@@ -115,14 +121,16 @@ export class ProfileHistory implements Startable {
     const [timeMs, start] = [clock.now(), clock.monotonic()];
     const intervalMs = this.#intervalMs;
     const ends = { clock, signal: this.#stop.signal, enough: this.#enough.signal };
-    const threads = await captureCpu({ durationMs: this.#pieceMs, intervalMs }, ends);
-    const piece = cpuProfile(threads, positions, { timeMs, durationMs: clock.monotonic() - start, intervalMs });
+    const capture = await captureCpu({ durationMs: this.#pieceMs, intervalMs }, ends);
+    const durationMs = clock.monotonic() - start;
+    await loadCpuMaps(capture);
+    const piece = cpuProfile(capture.threads, positions, { timeMs, durationMs, intervalMs });
     const totals = new StackTotals(MAX_STACKS);
     for (const sample of piece.samples) totals.add(sample);
-    this.#keep({ ...piece, samples: totals.samples() });
+    this.#keep({ ...piece, samples: totals.samples(), missed: capture.missed });
   }
 
-  #keep(piece: StackProfile): void {
+  #keep(piece: Piece): void {
     const oldest = this.#deps.clock.now() - this.#keepMs;
     this.#pieces = [...this.#pieces, piece].filter(({ timeMs, durationMs }) => timeMs + durationMs > oldest);
   }

@@ -12,3 +12,6 @@ export { anySourceMap } from '../stack/source-positions.js';
 export { StackTotals } from '../stack/stack-totals.js';
 export { flameGraphPage } from '../format/flame-graph-page.js';
 export { parseProfileInteger } from '../profiler/profile-integer.js';
+export { ownFrames } from '../goroutine/activities.js';
+export { followStep } from '../goroutine/follow-step.js';
+export { frameTitle } from '../format/shown-stack.js';

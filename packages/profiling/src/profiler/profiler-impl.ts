@@ -1,7 +1,7 @@
 import { collectByKey, sleep, type Clock } from '@steppe/runtime';
 import { profileDifference } from '../compare/profile-difference.js';
 import { captureCpu } from '../cpu/cpu-capture.js';
-import { CPU_INTERVAL_MS, cpuProfile } from '../cpu/cpu-profile.js';
+import { CPU_INTERVAL_MS, cpuProfile, loadCpuMaps } from '../cpu/cpu-profile.js';
 import { profilingError } from '../errors.js';
 import { formatProfile, parseProfileFormat, type ProfileFormat, type StackFormat } from '../format/profile-format.js';
 import { v8CpuProfile } from '../format/v8-cpu-profile.js';
@@ -59,13 +59,15 @@ export class ProfilerImpl implements Captures {
       const timeMs = clock.now();
       const start = clock.monotonic();
       const durationMs = captureMs(seconds, this.#maxSeconds);
-      const threads = await captureCpu({ durationMs, intervalMs: CPU_INTERVAL_MS }, { clock, signal });
+      const capture = await captureCpu({ durationMs, intervalMs: CPU_INTERVAL_MS }, { clock, signal });
+      const { threads, missed } = capture;
+      const facts = { timeMs, durationMs: clock.monotonic() - start, intervalMs: CPU_INTERVAL_MS, missed };
+      await loadCpuMaps(capture);
       if (format === 'cpuprofile') {
         const [own] = threads;
         const bytes = own === undefined ? '' : JSON.stringify(v8CpuProfile(own.profile, positions));
         return { bytes: Buffer.from(bytes), contentKind: 'binary', filename: 'profile.cpuprofile' };
       }
-      const facts = { timeMs, durationMs: clock.monotonic() - start, intervalMs: CPU_INTERVAL_MS };
       return await formatProfile(cpuProfile(threads, positions, facts), format, 'profile');
     } finally {
       this.#profiling = false;

@@ -74,3 +74,7 @@ export { DutyService } from '../lifecycle/duty-service.js';
 export { jsonLine, jsonLines } from '../program/json-lines.js';
 export { makePrivateFolder, SocketFolder } from '../program/private-folder.js';
 export { isAlive, isSameProcess, PROCESSES, processId, statOf } from '../program/process-id.js';
+export { BackgroundWork } from '../lifecycle/background-work.js';
+export type { WorkKind } from '../lifecycle/background-work.js';
+export { CallStack } from '../lifecycle/call-stack.js';
+export type { StackCall } from '../lifecycle/call-stack.js';

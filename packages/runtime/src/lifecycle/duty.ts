@@ -4,6 +4,8 @@ import type { Random } from '../random/random.js';
 import { onAbort } from '../waiting/abort-scope.js';
 import { backoffMs, type BackoffOptions } from '../waiting/backoff.js';
 import { WakeableSleep } from '../waiting/wakeable-sleep.js';
+import { BackgroundWork } from './background-work.js';
+import { CallStack } from './call-stack.js';
 
 export interface DutyOptions {
   /** Completes the sentence "failed to …". Health shows it to everybody. */
@@ -40,6 +42,8 @@ const FAULT_AFTER_MS = 30_000;
 const LOG_AGAIN_MS = 60_000;
 /** A new cause is logged at once, unless every failure has another text. */
 const MAX_LOGGED_CAUSES = 3;
+/** Enough to reach the service that owns a duty. */
+const ORIGIN_FRAMES = 2;
 
 /**
  * Background work in rounds. Rounds never overlap, not even those of two terms. One that fails is logged and repeated
@@ -48,6 +52,7 @@ const MAX_LOGGED_CAUSES = 3;
 export class Duty {
   readonly #options: DutyOptions;
   readonly #deps: DutyDeps;
+  readonly #origin = new CallStack(ORIGIN_FRAMES, Duty);
   #pause: WakeableSleep;
   #term: AbortController | undefined;
   #running: Promise<void> | undefined;
@@ -120,12 +125,14 @@ export class Duty {
     const { clock, logger, random } = this.#deps;
     let failing: { count: number; loggedMs: number; readonly sinceMs: number } | undefined;
     const logged = new Set<string>();
+    const work = new BackgroundWork('task', task, 'waiting', new WeakRef(this.#origin));
     this.#terms += 1;
     if (previous !== undefined) await previous;
     if (delayMs > 0) await pause.wait(delayMs);
     while (!signal.aborted) {
       let pauseMs: number;
       try {
+        work.state = 'running';
         this.#round = round(signal);
         pauseMs = (await this.#round) ?? intervalMs;
         if (failing !== undefined) logger?.faults?.set(this, undefined);
@@ -147,8 +154,10 @@ export class Duty {
           logger?.faults?.set(this, fault ?? `the agent fails to ${task}`);
         pauseMs = backoffMs(retry, failing.count, random?.next());
       }
+      work.state = failing === undefined ? 'waiting' : 'failing';
       await pause.wait(pauseMs);
     }
+    work.end();
     logger?.faults?.set(this, undefined);
     this.#terms -= 1;
   }

@@ -1,6 +1,7 @@
 import type { Clock } from '../clock/clock.js';
 import type { Logger } from '../logger/logger.js';
 import { abortable, AbortScope } from '../waiting/abort-scope.js';
+import { BackgroundWork } from './background-work.js';
 import { PHASES, type Phase, type Startable } from './startable.js';
 
 export interface LifecycleOptions {
@@ -65,6 +66,7 @@ export class Lifecycle {
   async #startPart(part: Startable): Promise<void> {
     this.#attempted.push(part);
     const started = (async () => part.start({ signal: this.#startAbort.signal }))();
+    void new BackgroundWork('step', `start ${part.name}`, 'starting').until(started);
     this.#starting.set(part, Promise.allSettled([started]));
     try {
       await started;
@@ -104,6 +106,7 @@ export class Lifecycle {
     const stopped = (async () => part.stop({ signal: deadline.signal }))().catch((error: unknown) => {
       logger.error('component failed to stop', { part: part.name, error });
     });
+    void new BackgroundWork('step', `stop ${part.name}`, 'stopping').until(stopped);
     await abortable(stopped, deadline.signal).catch(() => {
       logger.warn('component did not stop in time', { part: part.name, timeout_ms: timeoutMs });
     });

@@ -1,5 +1,6 @@
 import type { Evaluation } from '@steppe/domain';
 import { Backoff, Deferred, measure, type Clock, type Logger, type Metrics } from '@steppe/runtime';
+import { BackgroundWork } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { Delivery, EvalSource } from '../broker/eval-source.js';
 import { SCHEDULER_METRICS } from '../metrics.js';
@@ -124,7 +125,7 @@ export class SchedulerWorker {
   /** Runs until stopped. Never rejects. */
   async run(): Promise<void> {
     this.#workload = 'Running';
-    await this.#loop.run(() => this.#runOnce());
+    await BackgroundWork.loop('scheduler worker', this.#loop.run(() => this.#runOnce()));
     await Promise.all(this.#unfinished);
   }
 

@@ -1,22 +1,28 @@
+import type { SourcePositions } from '@steppe/profiling';
+import { followStep, frameTitle, ownFrames } from '@steppe/profiling/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { onAbort } from '@steppe/runtime/internal';
+import { onAbort, type StackCall } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { formatDurationMs } from '@steppe/values/internal';
 
 const WARN_AFTER_MS = 15_000;
 const WARN_EVERY_MS = 600_000;
+const LOGGED_FRAMES = 3;
 /** How long a call may go on after its signal has aborted. */
 export const GRACE_MS = 30_000;
 
 export interface CallWatchDeps {
   readonly clock: Clock;
   readonly logger: Logger;
+  readonly positions: SourcePositions;
 }
 
 export interface CallLimit {
   /** Default: none. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  /** The warning comes at once when this aborts, because the caller then stops waiting. */
+  readonly deadline?: AbortSignal | undefined;
   /** How long the caller has asked it to wait. The warning and `timeoutMs` count from then. */
   readonly expectedMs?: number;
   /** Ends the message of the timeout. */
@@ -41,13 +47,15 @@ export class CallWatch {
   }
 
   /**
-   * Settles like `result`, or rejects at the limit.
+   * Calls `step`, and settles like its result, or rejects at the limit. The profile `goroutine` lists it until it ends.
    * @param call - such as `extension "acme": TaskDriver "vm": start()`
    */
-  watch<T>(call: string, result: Promise<T>, limit: CallLimit): Promise<T> {
-    if (this.#isClosed) return result;
+  watch<T>(call: string, step: () => Promise<T>, limit: CallLimit): Promise<T> {
+    if (this.#isClosed) return step();
+    const followed = followStep(call, step);
+    const { result } = followed;
     const { clock } = (this.#deps ??= this.#resolveDeps());
-    const { timeoutMs, signal, expectedMs = 0, consequence } = limit;
+    const { timeoutMs, signal, deadline, expectedMs = 0, consequence } = limit;
     const startMs = clock.monotonic();
     return new Promise((resolve, reject) => {
       const deadlines: Timer[] = [];
@@ -62,14 +70,16 @@ export class CallWatch {
       };
       const warn = (): void => {
         warning = clock.setTimer(WARN_EVERY_MS, warn);
-        this.#warn(call, startMs);
+        this.#warn(call, startMs, followed.calls);
       };
       let warning = clock.setTimer(expectedMs + WARN_AFTER_MS, warn);
       if (timeoutMs !== undefined) failAfter(expectedMs + timeoutMs, '');
       const unsubscribe = onAbort(signal, () => failAfter(GRACE_MS, ' after its signal aborted'));
+      const ignoreDeadline = onAbort(deadline, () => this.#warn(call, startMs, followed.calls));
       const release = (): void => {
         for (const timer of [warning, ...deadlines]) timer.cancel();
         unsubscribe();
+        ignoreDeadline();
         this.#watched.delete(release);
       };
       this.#watched.add(release);
@@ -83,13 +93,16 @@ export class CallWatch {
     for (const release of this.#watched) release();
   }
 
-  #warn(call: string, startMs: number): void {
+  #warn(call: string, startMs: number, calls: readonly StackCall[]): void {
     if (this.#deps === undefined) return;
     const nowMs = this.#deps.clock.monotonic();
     if (nowMs - (this.#warnedAtMs.get(call) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY_MS / 2) return;
     this.#warnedAtMs.set(call, nowMs);
     const waited = formatDurationMs(Math.round((nowMs - startMs) / 1_000) * 1_000);
-    this.#deps.logger.warn('still waiting for a contribution', { call, waited });
+    const { logger, positions } = this.#deps;
+    const frames = ownFrames(calls.map((each) => positions.frameOf(each))).slice(0, LOGGED_FRAMES);
+    const place = frames.length === 0 ? {} : { at: frames.map(frameTitle).join(' < ') };
+    logger.warn('still waiting for a contribution', { call, waited, ...place });
   }
 
   async #discardLate(call: string, result: Promise<unknown>, { discard }: CallLimit): Promise<void> {

@@ -1,5 +1,6 @@
 import { expect, jest, test } from '@jest/globals';
 import type { AllocationHook, RunningTask, TaskDriver, TaskStart } from '@steppe/client';
+import { SourcePositions } from '@steppe/profiling';
 import { Deferred, silentLogger, type Logger } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
@@ -16,7 +17,7 @@ const never = (): Promise<never> => new Promise(() => undefined);
 function limit(point: string, contribution: object) {
   const clock = new SimClock();
   const warn = jest.fn<Logger['warn']>();
-  const calls = new CallWatch(() => ({ clock, logger: viewOf(silentLogger, new Map([['warn', warn]])) }));
+  const calls = new CallWatch(() => ({ clock, positions: new SourcePositions(), logger: viewOf(silentLogger, new Map([['warn', warn]])) }));
   const view = withTimeLimits(
     Symbol.for(`@steppe/${point}`),
     contribution,

@@ -31,7 +31,7 @@ function createLimiters(): ReadonlyMap<unknown, Limiter> {
     [Symbol.for('@steppe/client/TaskDriver'), taskDriver()],
     [Symbol.for('@steppe/client/AllocationHook'), allocationHook()],
     // The lifecycle limits `stop`, and a `start` that ignores its signal.
-    [Symbol.for('@steppe/runtime/Startable'), members({ start: limited(() => ({})) })],
+    [Symbol.for('@steppe/runtime/Startable'), members({ start: limited(() => ({})), stop: limited(([options]) => ({ deadline: signalOf(options) })) })],
     [Symbol.for('@steppe/agent/Reloadable'), members({ check: bounded, reload: bounded })],
   ]);
 }
@@ -81,7 +81,7 @@ function withStopLimit(task: RunningTask, { subject, path, calls }: Scope): Runn
     const consequence = (): string => `${failure}; the task may still be running`;
     const ended = Promise.allSettled([task.exit]);
     try {
-      await calls.watch(`${subject}: ${path}stop()`, ended, { expectedMs, timeoutMs: GRACE_MS, consequence });
+      await calls.watch(`${subject}: ${path}stop()`, () => ended, { expectedMs, timeoutMs: GRACE_MS, consequence });
     } catch (error) {
       abandoned.resolve({ exitCode: -1, signal: 0, oomKilled: false, reason: errorMessage(error), mayStillRun: true });
       throw error;
@@ -145,7 +145,7 @@ const limited =
   (method, scope) =>
   (...args: unknown[]): Promise<unknown> => {
     const inner = { ...scope, path: `${scope.path}.` };
-    const answer = Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
+    const answer = (): Promise<unknown> => Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
     return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, limitOf(args));
   };
 

@@ -1,4 +1,6 @@
 import { AgentConfig } from '@steppe/config/di';
+import { SourcePositions as DefaultPositions } from '@steppe/profiling';
+import { SourcePositions } from '@steppe/profiling/di';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { Clock, Logger } from '@steppe/runtime/di';
 import { CONTRIBUTION_GUARD, type ContributionGuard } from '@steppe/runtime/internal';
@@ -25,7 +27,7 @@ export interface ModuleEntry {
  */
 export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
-  const calls = new CallWatch(() => ({ clock: container.get(Clock), logger: container.get(Logger).named('agent') }));
+  const calls = new CallWatch(() => ({ clock: container.get(Clock), positions: container.get(SourcePositions, { optional: true }) ?? new DefaultPositions(), logger: container.get(Logger).named('agent') }));
   const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
