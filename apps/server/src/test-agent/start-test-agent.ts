@@ -90,7 +90,9 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
 
 function testConfig(dataDir: string, settings: AgentSettings): AgentConfig {
   const ports = { http: 0, rpc: 0, serf: 0 };
-  const config = devAgentConfig({ dataDir, ports, limits: { httpMaxConnsPerClient: 0 } }, settings);
+  // A test blocks the event loop that it shares with its agents, and each stall watch would cost a thread.
+  const profiling = { stallThresholdMs: 0 };
+  const config = devAgentConfig({ dataDir, ports, limits: { httpMaxConnsPerClient: 0 }, profiling }, settings);
   if (!config.server.enabled) throw invalidOptions('a test agent needs the server role');
   if (config.tls.http) throw invalidOptions('a test agent does not support tls.http');
   return config;

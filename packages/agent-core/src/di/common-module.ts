@@ -5,6 +5,7 @@ import { lifecycleModule } from './lifecycle-module.js';
 import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
 import { rpcModule } from './rpc-module.js';
+import { stallsModule } from './stalls-module.js';
 import { tlsModule } from './tls-module.js';
 import { certificatesModule } from './certificates-module.js';
 import { httpModule } from './http-module.js';
@@ -27,4 +28,5 @@ export const commonModule = combineModules([
   agentRoutesModule,
   clientRoutesModule,
   diagnosticsModule,
+  stallsModule,
 ]);

@@ -27,6 +27,7 @@ import {
   Reloadable,
   RequestAdmission,
   TargetResolver,
+  StalledAgents,
   TokenSubstitution,
 } from './tokens.js';
 import { AddedServices } from './wiring/added-services.js';
@@ -55,10 +56,11 @@ export const httpModule = new ContainerModule(({ bind }) => {
       rpc: RpcClient,
       nodes: optional(ReverseSessions),
       nodeTokens: optional(TokenSubstitution),
+      stalled: optional(StalledAgents),
       client: optional(ClientRuntime),
     },
-    ({ rpc, nodes, nodeTokens, client }) =>
-      new ApiRelay({ rpc, nodes, nodeTokens, knownServers: () => client?.servers() ?? [] }),
+    ({ rpc, nodes, nodeTokens, stalled, client }) =>
+      new ApiRelay({ rpc, nodes, nodeTokens, stalled, knownServers: () => client?.servers() ?? [] }),
   );
   provide(bind(MountedRoutes), {}, () => new MountedRoutes());
   provide(

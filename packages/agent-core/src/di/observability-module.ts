@@ -17,6 +17,7 @@ import { StuckMounts } from '../health/stuck-mounts.js';
 import { findBackgroundLog } from '../lifecycle/background-log.js';
 import { LogOutput } from '../lifecycle/log-output.js';
 import { LogLevelReload } from '../reload/log-level-reload.js';
+import { stallFileOf } from '../stalls/earlier-stall.js';
 import { RuntimeStats } from '../stats/runtime-stats.js';
 import { AgentHost, AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
 
@@ -49,10 +50,12 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
   provide(
     bind(ProfilerOptions),
     { config: AgentConfig, host: AgentHost },
-    ({ config: { profiling }, host: { installFolder = '' } }) => ({
+    ({ config, config: { profiling }, host: { installFolder = '', ownsProcess = false } }) => ({
       installPrefix: installFolder,
       maxSeconds: profiling.maxDurationMs / 1_000,
       stallThresholdMs: profiling.stallThresholdMs,
+      stallFile: stallFileOf(config),
+      wrapsBlockingCalls: ownsProcess,
       historyMs: profiling.historyMs,
       historyIntervalMs: profiling.historyIntervalMs,
     }),

@@ -5,7 +5,7 @@ import type { RequestAdmission as RequestAdmissionType } from '@steppe/http/inte
 import type { Express } from 'express';
 import type * as core from '../index.js';
 import type { LocalMember as LocalMemberType } from '../lifecycle/local-member.js';
-import type { TokenSubstitution as TokenSubstitutionType } from '../relay/api-relay.js';
+import type { StalledAgents as StalledAgentsType, TokenSubstitution as TokenSubstitutionType } from '../relay/api-relay.js';
 
 /** The identity of this agent. */
 export type AgentIdentity = core.AgentIdentity;
@@ -69,6 +69,10 @@ export const LocalMember = token<LocalMemberType>('@steppe/agent/LocalMember');
 /** Bound by the server role. */
 export type TokenSubstitution = TokenSubstitutionType;
 export const TokenSubstitution = token<TokenSubstitutionType>('@steppe/agent/TokenSubstitution');
+
+/** Bound by the server role. */
+export type StalledAgents = StalledAgentsType;
+export const StalledAgents = token<StalledAgentsType>('@steppe/agent/StalledAgents');
 
 /** Delays and rejects requests while a server is starting. Only bound with the server role. */
 export type RequestAdmission = RequestAdmissionType;

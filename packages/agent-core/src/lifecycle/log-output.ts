@@ -109,13 +109,20 @@ export class LogOutput {
 
 /** Opens the log ring on disk if the agent has a data directory, or else in memory. */
 function openRing(
-  { logRing, dataDir, devMode }: AgentConfig,
+  config: AgentConfig,
   deps: ConstructorParameters<typeof LogRing>[1],
 ): (LogHistory & RecordSink) | undefined {
+  const { logRing } = config;
   if (!logRing.enabled) return undefined;
   const { maxBytes, maxAgeMs } = logRing;
   const level = parseLogLevel(logRing.level);
   const options = { maxBytes, maxAgeMs, ...(level === undefined ? {} : { level }) };
-  if (logRing.path === '' && (devMode || dataDir === '')) return new MemoryRing(options, deps);
-  return new LogRing({ ...options, path: logRing.path || join(dataDir, 'logs') }, deps);
+  const path = ringDirectory(config);
+  return path === undefined ? new MemoryRing(options, deps) : new LogRing({ ...options, path }, deps);
+}
+
+/** The directory of the log ring; `undefined` if that is disabled or in memory. */
+export function ringDirectory({ logRing, dataDir, devMode }: AgentConfig): string | undefined {
+  if (!logRing.enabled || (logRing.path === '' && (devMode || dataDir === ''))) return undefined;
+  return logRing.path || join(dataDir, 'logs');
 }

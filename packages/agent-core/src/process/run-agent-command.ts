@@ -69,7 +69,7 @@ export async function runAgentCommand(
     agentProcess.writeError(`==> ${errorMessage(error)}\n`);
     return failureCode;
   }
-  const host = { ...nodeHost(process, async () => warnAbout(load())), extensions };
+  const host = { ...nodeHost(process, async () => warnAbout(load())), extensions, ownsProcess: true };
   if (isCheck) {
     const { checkExtensions } = await import('./check-extensions.js');
     return checkExtensions(

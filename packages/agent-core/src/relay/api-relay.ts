@@ -1,5 +1,5 @@
-import { apiError, bytes, chunks as chunkedReply, empty, type Destination, type Reply } from '@steppe/http';
-import { carriedHeaders, type ApiCall } from '@steppe/http/internal';
+import { apiError, bytes, chunks as chunkedReply, empty, Query, type Destination, type Reply } from '@steppe/http';
+import { carriedHeaders, namesAgent, type ApiCall } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
 import {
@@ -17,15 +17,27 @@ export interface TokenSubstitution {
   substitute(token: Secret): Promise<Secret>;
 }
 
+/** What a server knows of agents that are stuck. An agent is named by the ID of its node, or by its RPC address. */
+export interface StalledAgents {
+  /** The RPC addresses of the servers that this one tells of its own stalls. */
+  otherServers(): readonly string[];
+  /** Sends a request, and answers in place of the agent if that is stuck. @throws AGENT_STALLED */
+  guard(agent: string, call: ApiCall, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply>;
+}
+
 export interface ApiRelayDeps {
   readonly rpc: RpcClient;
   /** Client nodes connected to this server; `undefined` without the server role. */
   readonly nodes: ReverseSessions | undefined;
   /** `undefined` without the server role. */
   readonly nodeTokens?: TokenSubstitution | undefined;
+  /** `undefined` without the server role. */
+  readonly stalled?: StalledAgents | undefined;
   /** RPC addresses of the servers that this client agent knows, best first; empty without the client role. */
   readonly knownServers: () => readonly string[];
 }
+
+type Remote = Exclude<Destination, { readonly kind: 'here' }>;
 
 interface RelayOptions {
   readonly signal: AbortSignal;
@@ -51,6 +63,9 @@ const SANDBOX = 'sandbox allow-scripts';
 /** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
 
+const isForNamedAgent = ({ url }: ApiCall): boolean =>
+  url.includes('?') && namesAgent(new Query(url.slice(url.indexOf('?') + 1)));
+
 /** Opened when it is first read. The target agent enforces its own limit. */
 const bodyOf = (call: ApiCall): AsyncIterable<Uint8Array> => ({
   [Symbol.asyncIterator]: () => call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator](),
@@ -66,9 +81,17 @@ export class ApiRelay {
 
   /**
    * Resolves when the other agent starts to reply, whatever the reply is.
-   * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, or the reason why the agent could not be reached
+   * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, AGENT_STALLED, or the reason why the agent could not be reached
    */
-  async forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply> {
+  forward(call: ApiCall, to: Remote): Promise<Reply> {
+    const { stalled } = this.#deps;
+    // Requests for the leader are left alone, because they move on to the next leader.
+    const agent = to.kind === 'node' ? to.nodeId : to.kind === 'server' && isForNamedAgent(call) && to.address;
+    if (stalled === undefined || agent === false) return this.#send(call, to, call.signal);
+    return stalled.guard(agent, call, (signal) => this.#send(call, to, signal));
+  }
+
+  async #send(call: ApiCall, to: Remote, signal: AbortSignal): Promise<Reply> {
     if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
     const from = to.kind !== 'node' && (call.connection?.remoteAddress ?? call.forwardedFor);
     const headers = { ...carriedHeaders(call), ...(typeof from === 'string' && { [FORWARDED_FOR]: from }) };
@@ -81,7 +104,7 @@ export class ApiRelay {
       hops: call.hops + 1,
     };
     const options: RelayOptions = {
-      signal: call.signal,
+      signal,
       ...(hasBody(call) ? { body: bodyOf(call) } : {}),
     };
     switch (to.kind) {

@@ -23,6 +23,7 @@ const SETTINGS = {
   ports: { http: 0, rpc: 0, serf: 0 },
   acl: { enabled: true },
   client: { enabled: false },
+  profiling: { stallThresholdMs: 0 },
   server: { minHeartbeatTtlMs: HOUR_MS, numSchedulers: 1 },
 };
 const NAMESPACES = ['team', 'test', 'live'];

@@ -1,6 +1,6 @@
 import type { HeartbeatReply, NodeRegistration } from '@steppe/domain';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { stallCause, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { IntroductionToken } from '../identity/introduction-token.js';
 import type { NodeClaim } from '../identity/node-claim.js';
@@ -231,7 +231,7 @@ export class HeartbeatLoop {
     perform: (server: string) => Promise<HeartbeatReply>,
     { isHeartbeat, signal }: { readonly isHeartbeat: boolean; readonly signal: AbortSignal },
   ): Promise<HeartbeatReply> {
-    const { caller, claim, clock, onReply, onRequest } = this.#deps;
+    const { caller, claim, clock, logger, onReply, onRequest } = this.#deps;
     onRequest?.();
     const reply = await caller.call((server) => this.#ask(server, perform), { signal });
     claim?.granted();
@@ -241,6 +241,8 @@ export class HeartbeatLoop {
     const isMissed = this.#status === 'ready' && reply.status === 'initializing';
     this.#status = reply.status;
     const isReconnect = this.#isDisconnected || isMissed || this.#leftMs() < -MAX_LATENCY_MS;
+    const stall = isReconnect && isHeartbeat ? stallCause() : undefined;
+    if (stall !== undefined) logger.warn('missed the deadline of a heartbeat', stall);
     this.#isDisconnected = isReconnect && !isHeartbeat;
     this.#contact = { atMs: clock.monotonic(), heartbeatTtlMs: reply.heartbeatTtlMs };
     onReply(reply, { isHeartbeat, isReconnect });
@@ -293,10 +295,10 @@ export class HeartbeatLoop {
     }
     logger.warn(wasRegistered ? 'heartbeat failed' : 'node registration failed', {
       error: errorMessage(error),
-      ...(isUnreached(error) && {
+      ...(stallCause() ?? (isUnreached(error) && {
         advice:
           'check that a server runs at this address, which is from client.servers or from advertise.rpc of a server, and that no firewall blocks it',
-      }),
+      })),
       retry_ms: Math.round(delayMs),
     });
     return delayMs;

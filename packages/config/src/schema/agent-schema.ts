@@ -519,7 +519,7 @@ export const AGENT_SCHEMA = {
     {
       max_duration: duration('10m', { min: 1_000 }),
       /** Zero disables the detection of event loop stalls. */
-      stall_threshold: duration(),
+      stall_threshold: duration('1s'),
       /** Zero disables the history of CPU profiles. */
       history: duration(),
       history_interval: duration('50ms', { min: 5 }),

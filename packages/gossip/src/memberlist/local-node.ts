@@ -1,4 +1,5 @@
 import type { Timer } from '@steppe/runtime';
+import { stallCause } from '@steppe/runtime/internal';
 import { GOSSIP_METRICS } from '../metrics.js';
 import type { AliveMessage, DeadMessage, NodeVersions, SuspectMessage } from '../wire/memberlist-message.js';
 import { sameBytes } from '../wire/same-bytes.js';
@@ -92,6 +93,7 @@ export class LocalNode {
   handleAccusation(message: SuspectMessage | DeadMessage): void {
     if (this.#leaving || message.incarnation < this.node.incarnation) return;
     this.#context.logger.warn('refuting a claim about this node', {
+      ...stallCause(),
       claim: message.type,
       from: message.from,
       incarnation: message.incarnation,

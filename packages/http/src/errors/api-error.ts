@@ -72,6 +72,12 @@ export const HTTP_ERRORS = {
   NODE_UNKNOWN: { status: 404, text: (node: string) => `Unknown node "${node}"` },
   NODE_ID_MISSING: { status: 400, text: 'No local Node and node_id not provided' },
   NODE_UNREACHABLE: { status: 404, text: 'No path to node' },
+  AGENT_STALLED: {
+    status: 503,
+    level: 'debug',
+    text: (seconds: number) =>
+      `Agent is stalled: its event loop has been blocked for ${seconds}s. Its profile "block" and its stderr show where`,
+  },
   NODE_VERSION_UNKNOWN: { status: 400, text: 'Unable to determine Nomad version' },
   NODE_RPC_UNSUPPORTED: { status: 400, text: 'Node does not support RPC; requires 0.8 or later' },
   ROUTE_UNKNOWN: { status: 404, text: (path: string) => `the target agent has no route for ${path}` },

@@ -8,13 +8,13 @@ const TEXT_HEADS = {
   mutex: '--- mutex:\ncycles/second=1000000000\nsampling period=0\n',
 } as const;
 
-const EMPTY = 'JavaScript threads have no locks, so this profile is always empty';
+const EMPTY = 'not recorded: JavaScript threads have no locks; waits in Atomics.wait are in the profile block';
 
 /** Stacks that threads waited in, with the values `[count, nanoseconds]`. */
 export interface Contentions {
   /** A comment for readers of the profile. */
   readonly comment: string;
-  samples(): readonly StackSample[];
+  samples(): Promise<readonly StackSample[]>;
 }
 
 export interface ContentionProfileDeps {
@@ -35,8 +35,11 @@ export class ContentionProfile implements ProfileContribution {
 
   async collect({ debug }: ProfileRequest): Promise<StackProfile | string> {
     const { clock, contentions } = this.#deps;
-    const samples = contentions?.samples() ?? [];
-    if (debug > 0) return TEXT_HEADS[this.name] + textRecords(samples, ({ values: [times, ns] }) => `${ns} ${times}`);
+    const samples = (await contentions?.samples()) ?? [];
+    const comment = contentions?.comment ?? EMPTY;
+    if (debug > 0) {
+      return `${TEXT_HEADS[this.name]}# ${comment}\n${textRecords(samples, ({ values: [times, ns] }) => `${ns} ${times}`)}`;
+    }
     return {
       sampleTypes: [
         { type: 'contentions', unit: 'count' },
@@ -46,7 +49,7 @@ export class ContentionProfile implements ProfileContribution {
       period: 1,
       timeMs: clock.now(),
       durationMs: 0,
-      comments: [contentions?.comment ?? EMPTY],
+      comments: [comment],
       samples,
     };
   }

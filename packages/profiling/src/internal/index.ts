@@ -9,6 +9,8 @@ export { heapSamples } from '../heap/heap-samples.js';
 export type { SampledHeapNode } from '../heap/heap-samples.js';
 export { SourceMap } from '../stack/source-map.js';
 export { anySourceMap } from '../stack/source-positions.js';
+export { textRecords } from '../stack/text-records.js';
+export type { StuckThread } from '../stall/stall-watch.js';
 export { StackTotals } from '../stack/stack-totals.js';
 export { flameGraphPage } from '../format/flame-graph-page.js';
 export { parseProfileInteger } from '../profiler/profile-integer.js';

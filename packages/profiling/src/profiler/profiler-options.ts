@@ -29,6 +29,8 @@ export function checkProfilerOptions(options: ProfilerOptions): void {
     historyIntervalMs: 'number',
     historyPieceMs: 'number',
     stallThresholdMs: 'number',
+    stallFile: 'string',
+    wrapsBlockingCalls: 'boolean',
     profiles: 'array',
     clock: 'object',
     logger: 'object',

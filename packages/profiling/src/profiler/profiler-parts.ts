@@ -47,8 +47,7 @@ export const RECIPES: { readonly [Name in keyof Parts]: (supply: Supply) => Part
   sampler: ({ clock, logger }) => new HeapSampler({ clock, logger }),
   history: ({ options, backgroundClock: clock, logger, positions }) =>
     new ProfileHistory(options, { clock, logger, positions }),
-  stalls: ({ options, backgroundClock: clock, logger, positions }) =>
-    new StallWatch(options, { clock, logger, positions }),
+  stalls: ({ options, logger, positions }) => new StallWatch(options, { logger, positions }),
   goroutine: ({ tasks, process, positions, clock }) => new GoroutineProfile({ tasks, process, positions, clock }),
   heap: ({ sampler, process, positions, clock }) => new HeapProfile('heap', { sampler, process, positions, clock }),
   allocs: ({ sampler, process, positions, clock }) => new HeapProfile('allocs', { sampler, process, positions, clock }),

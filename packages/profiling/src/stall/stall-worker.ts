@@ -1,91 +1,179 @@
 /**
- * The source of the watchdog thread for the event loop of its parent. It checks whether a counter changes; while it
- * does not, it interrupts the parent with an expression that throws, and reads the stack from the exception.
+ * A function that returns the stack of its caller as JSON, without the innermost `skipped` frames. A frame that has only
+ * just been entered is marked, because V8 serves interrupts there. It is at the parenthesis after the function's name.
+ */
+export const READ_STACK = String.raw`((skipped) => {
+  const { prepareStackTrace, stackTraceLimit } = Error;
+  try {
+    Error.stackTraceLimit = 64;
+    Error.prepareStackTrace = (_, sites) => sites;
+    return JSON.stringify(new Error().stack.slice(1 + skipped).map((site) => {
+      const [functionName, line, column] = [site.getFunctionName() ?? '', site.getLineNumber(), site.getColumnNumber()];
+      const offset = line === site.getEnclosingLineNumber() ? column - site.getEnclosingColumnNumber() : -1;
+      const isEntered = [0, functionName.length, functionName.length + 9].some((at) => at === offset || at + 6 === offset);
+      return { functionName, url: site.getFileName() ?? '', lineNumber: line - 1, columnNumber: column - 1, isEntered };
+    }));
+  } catch {
+    return '[]';
+  } finally {
+    Error.prepareStackTrace = prepareStackTrace;
+    Error.stackTraceLimit = stackTraceLimit;
+  }
+})`;
+
+/**
+ * The source of the thread that watches the event loop of its parent. While the parent's beat is overdue, it reads the
+ * parent's stack with one `Runtime.evaluate`, which V8 serves as an interrupt. It enables no domain of the inspector.
  *
- * The watchdog must never pause its parent. If the pause begins inside the handler of another inspector message, Node.js
- * does not deliver the message that would resume it. A sampling profiler does not work either: V8's does not know the
- * names of functions compiled before the sampling started, and a long loop runs exactly such code.
+ * It must never pause its parent. If the pause begins inside the handler of another inspector message, Node.js does not
+ * deliver the message that would resume it. A sampling profiler does not work either: only the blocked thread can read it.
  *
- * Kept as a string, so that it needs no separate file when the program is bundled.
+ * Kept as a string, so that it needs no separate file when the program is bundled. For the same reason, it reads the
+ * source maps of a stuck parent with the class of Node.js.
  */
 export const STALL_WORKER = String.raw`
 'use strict';
-const { Session } = require('node:inspector');
-const { parentPort, workerData } = require('node:worker_threads');
-const { beats, threadId, thresholdMs } = workerData;
-const counter = new Int32Array(beats);
+const { parentPort, workerData, Worker } = require('node:worker_threads');
+const { beats, call, threadId, thresholdMs, stuckMs, file, installPrefix, expression } = workerData;
+const fs = require('node:fs');
+const { fileURLToPath, pathToFileURL } = require('node:url');
+const note = (functionName) => ({ functionName, url: '' });
+const now = () => Number(process.hrtime.bigint()) / 1e6;
+const firstMs = thresholdMs * 0.75;
+const lateMs = 100;
+let stall = { beat: -1n };
+let previous = stall;
+let asking, reporting, reporter;
+let dueAt = now();
 
-let seen = -1;
-let movedAt = performance.now();
-let nextStackMs = thresholdMs;
-let session;
-let post;
-let stacks = [];
-
-const look = () => {
-  const count = Atomics.load(counter, 0);
-  const stallMs = performance.now() - movedAt;
-  if (count === seen) {
-    if (stallMs >= nextStackMs) askForStack(stallMs);
-    return;
+function look() {
+  const [beat, at] = [Atomics.load(beats, 0), now()];
+  if (beat !== stall.beat) {
+    recover();
+    [previous, stall] = [stall, { beat, stacks: [], frozenMs: 0, nextMs: firstMs, nextReportMs: stuckMs }];
   }
-  if (stallMs >= thresholdMs) parentPort.postMessage({ stallMs, stacks });
-  letGo();
-  seen = count;
-  movedAt = performance.now();
-  nextStackMs = thresholdMs;
-  stacks = [];
-};
+  // If this thread is late too, the whole process has not run, and the parent gets a moment to continue.
+  const wasFrozen = at - dueAt > lateMs;
+  if (wasFrozen) stall.frozenMs += at - dueAt;
+  const ageMs = at - Number(beat) / 1e6 - stall.frozenMs;
+  if (!wasFrozen && ageMs >= stall.nextMs) {
+    // The intervals grow, so that a stall of a day has fifty stacks.
+    stall.nextMs = ageMs * 1.25;
+    asking ??= sample(stall, at).catch(fail).finally(() => (asking = undefined));
+  }
+  if (!wasFrozen && ageMs >= stall.nextReportMs) report(ageMs);
+  const waitMs = wasFrozen ? lateMs / 2 : ageMs < firstMs ? firstMs - ageMs : Math.min(lateMs, thresholdMs / 4);
+  dueAt = now() + Math.min(waitMs, 60_000);
+  setTimeout(look, Math.ceil(dueAt - now()));
+}
 
-const askForStack = (stallMs) => {
-  // Stacks are recorded at growing intervals, so that a stall of minutes takes only a dozen.
-  nextStackMs = stallMs * 2;
+async function sample(sampled, askedAt) {
+  const [frozenBefore, announced] = [sampled.frozenMs, announcedCall()];
+  sampled.askedAt = askedAt;
+  const frames = announced ?? JSON.parse((await evaluate()) ?? '[]');
+  sampled.askedAt = undefined;
+  if (frames.length === 0) return;
+  for (const frame of frames) if (require('node:path').isAbsolute(frame.url)) frame.url = pathToFileURL(frame.url).href;
+  // Native code serves no interrupts, so a late answer shows where the thread has continued.
+  if (now() - askedAt - (sampled.frozenMs - frozenBefore) > lateMs) {
+    frames.splice(0, frames[0].isEntered ? 1 : 0, note('(after native code or garbage collection)'));
+  }
+  sampled.stacks.push({ atMs: now() - Number(sampled.beat) / 1e6 - sampled.frozenMs, frames });
+}
+
+/** The stack that a blocking call has written to shared memory. The parent may be overwriting it. */
+function announcedCall() {
   try {
-    if (session === undefined) connect();
-    else interrupt();
-  } catch (error) {
-    clearInterval(timer);
-    parentPort.postMessage({ error: String(error) });
-  }
-};
+    const length = Atomics.load(call.length, 0);
+    return length === 0 ? undefined : JSON.parse(Buffer.from(call.text.slice(0, length)));
+  } catch {}
+}
 
-const connect = () => {
-  session = new Session();
+function evaluate() {
+  const session = new (require('node:inspector').Session)();
   session.connectToMainThread();
-  if (threadId === 0) return begin((method, params) => session?.post(method, params, (_, result) => note(result)));
-  // The inspector of a worker is only reached through that of the main thread.
-  session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => note(JSON.parse(params.message).result));
-  session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-    if (!workerInfo.title.startsWith('[worker ' + threadId + ']')) return;
-    begin((method, params) =>
-      session?.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) }),
-    );
+  const [method, params] = ['Runtime.evaluate', { expression, silent: true }];
+  return new Promise((resolve) => {
+    const answer = (result) => resolve(result?.result?.value);
+    if (threadId === 0) return session.post(method, params, (_, result) => answer(result));
+    // The inspector of a worker is only reached through that of the main thread.
+    session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => answer(JSON.parse(params.message).result));
+    session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
+      if (!workerInfo.title.startsWith('[worker ' + threadId + ']')) return;
+      session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) });
+    });
+    session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
+    setTimeout(resolve, 5_000);
+  }).then((value) => new Promise((resolve) => setImmediate(() => resolve(value, session.disconnect()))));
+}
+
+function report(durationMs) {
+  const isNative = now() - stall.askedAt > lateMs * 5;
+  const last = isNative ? [note('(native code or garbage collection)')] : stall.stacks.at(-1)?.frames;
+  // A thread that answers without a stack is idle, and only its timers are off, as in a test with fake timers.
+  if (last === undefined) return;
+  stall.nextReportMs = durationMs * 2;
+  const maps = new Map();
+  const stuck = { timeMs: Math.round(Date.now() - durationMs), durationMs: Math.round(durationMs), stack: last.map((frame) => sourceOf(frame, maps)) };
+  const lines = stuck.stack.map(({ functionName, file, line }) => '    at ' + functionName + (file && ' (' + file + ':' + line + ')'));
+  stall.isStuck = true;
+  if (reporting !== undefined) attempt(() => {
+    reporter ??= new Worker(reporting.program, { workerData: reporting.data, execArgv: [] }).on('error', fail);
+    reporter.postMessage(stuck);
   });
-  session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
-};
+  // Asynchronous, because a full pipe may be what the parent waits for.
+  fs.write(2, 'The event loop has been stalled for ' + (durationMs / 1e3).toFixed(1) + 's:\n' + lines.join('\n') + '\n', () => {});
+  if (file) attempt(() => {
+    fs.writeFileSync(file + '.new', JSON.stringify(stuck), { mode: 0o600, flush: true });
+    fs.renameSync(file + '.new', file);
+  });
+}
 
-const begin = (send) => {
-  post = send;
-  // V8 records the stacks of exceptions only while this domain is enabled.
-  post('Runtime.enable');
-  interrupt();
-};
+function recover() {
+  if (!stall.isStuck) return;
+  stall.isStuck = false;
+  if (file) attempt(() => fs.rmSync(file, { force: true }));
+  reporter?.postMessage(null);
+  reporter = undefined;
+}
 
-const interrupt = () => post?.('Runtime.evaluate', { expression: 'throw 0', silent: true });
+function sourceOf({ functionName, url, lineNumber, columnNumber }, maps) {
+  const frame = { functionName: functionName || '(anonymous)', file: url, line: url ? lineNumber + 1 : 0 };
+  try {
+    frame.file = fileURLToPath(url);
+    if (!maps.has(url)) maps.set(url, undefined).set(url, readMap(frame.file, url));
+    const { map, base } = maps.get(url);
+    const { originalSource, originalLine } = map.findEntry(lineNumber, columnNumber);
+    const source = new URL(originalSource ?? url, base);
+    if (originalSource) Object.assign(frame, { file: source.protocol === 'file:' ? fileURLToPath(source) : source.href, line: originalLine + 1 });
+  } catch {}
+  return frame.file.startsWith(installPrefix) ? { ...frame, file: frame.file.slice(installPrefix.length) } : frame;
+}
 
-const note = (result) => {
-  // The innermost frame is that of the expression.
-  const frames = result?.exceptionDetails?.stackTrace?.callFrames.slice(1) ?? [];
-  if (frames.length > 0) stacks.push({ atMs: performance.now() - movedAt, frames });
-};
+function readMap(path, url) {
+  const link = fs.existsSync(path + '.map') ? url + '.map' : fs.readFileSync(path, 'utf8').split('//# sourceMappingURL=').slice(1).pop().trim();
+  const isInline = link.startsWith('data:');
+  const own = isInline ? url : new URL(link, url);
+  const payload = JSON.parse(isInline ? Buffer.from(link.slice(link.indexOf(',') + 1), 'base64') : fs.readFileSync(own));
+  return { map: new (require('node:module').SourceMap)(payload), base: new URL(payload.sourceRoot ?? '', own) };
+}
 
-/** Disconnecting also cancels pending requests. */
-const letGo = () => {
-  session?.disconnect();
-  session = undefined;
-  post = undefined;
-};
+function attempt(action) {
+  try { action(); } catch (error) { fail(error); }
+}
 
-// Timers of more than 24.8 days fire immediately.
-const timer = setInterval(look, Math.min(60_000, Math.max(1, Math.floor(thresholdMs / 4))));
+function fail(error) {
+  parentPort.postMessage({ error: String(error) });
+}
+
+parentPort.on('message', async (message) => {
+  if (typeof message !== 'bigint') return void (reporting = message);
+  const ended = [stall, previous].find(({ beat }) => beat === message);
+  // This thread may have got the message before its overdue timer.
+  const frozenMs = (ended?.frozenMs ?? 0) + (now() - dueAt > lateMs ? now() - dueAt : 0);
+  if (ended === stall) recover();
+  if (ended?.askedAt !== undefined) await Promise.race([asking, new Promise((resolve) => setTimeout(resolve, 1_000))]);
+  parentPort.postMessage({ beat: message, stacks: ended?.stacks ?? [], frozenMs });
+});
+look();
 `;

@@ -1,33 +1,36 @@
-// Stalls in a synchronous call during which a thread ends, while a CPU profile follows the threads. Prints the stalled functions.
-import { silentLogger, SystemClock } from '@steppe/runtime';
-import { execFileSync } from 'node:child_process';
+// Stalls in the way that the first argument names, and prints the profile `block` and the log records as JSON.
+// The second argument has the options of the profiler as JSON.
+import { RecordingLogger } from '@steppe/runtime/simulation';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { Worker } from 'node:worker_threads';
-import { openSession } from '../inspector/inspector-session.js';
-import { WorkerSessions } from '../inspector/worker-sessions.js';
-import { SourcePositions } from '../stack/source-positions.js';
-import { StallWatch } from '../stall/stall-watch.js';
+import { createProfiler } from '../create-profiler.js';
 
-const session = await openSession();
-await new WorkerSessions(session).attach();
-const deps = { clock: new SystemClock(), logger: silentLogger, positions: new SourcePositions() };
-const watch = new StallWatch({ stallThresholdMs: 20 }, deps);
-await watch.start();
+const [kind = '', options = '{}'] = process.argv.slice(2);
+const logger = new RecordingLogger();
+const profiler = createProfiler({ ...(JSON.parse(options) as object), logger });
 
-function callSynchronously(): void {
-  execFileSync(process.execPath, ['--eval', 'setTimeout(() => {}, 400)']);
-}
+const STALLS: Readonly<Record<string, () => unknown>> = {
+  loop: function spin(): void {
+    for (;;);
+  },
+  spawn: function awaitChild(): void {
+    // The child ends with its parent.
+    spawnSync('sh', ['-c', 'while kill -0 $PPID; do sleep 0.2; done']);
+  },
+  exec: function callChild(): void {
+    execFileSync('sleep', ['1.5']);
+  },
+  suspend: () =>
+    new Promise((resolve) => {
+      const worker = `require('node:child_process').spawnSync('sh', ['-c', 'kill -STOP $PPID; sleep 2; kill -CONT $PPID'])`;
+      new Worker(worker, { eval: true }).on('exit', resolve);
+    }),
+};
 
-const stalled = (): readonly string[] =>
-  watch.samples().flatMap(({ stack }) => stack.map(({ functionName }) => functionName));
-
-// The rounds repeat until the watch has seen one, because a busy machine can delay its thread.
-while (!stalled().includes(callSynchronously.name)) {
-  await once(new Worker('setTimeout(() => {}, 200)', { eval: true }), 'online');
-  callSynchronously();
-  await sleep(50);
-}
-await watch.stop();
-session.disconnect();
-process.stdout.write(stalled().join('\n'));
+// A thread that ends during a stall makes the inspector send messages of its own.
+await once(new Worker('setTimeout(() => {}, 800)', { eval: true }), 'online');
+await STALLS[kind]?.();
+const block = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
+await profiler.close();
+process.stdout.write(JSON.stringify({ block, records: logger.records }));

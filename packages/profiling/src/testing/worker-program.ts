@@ -31,10 +31,10 @@ else {
   // This ends only if the watch samples this thread.
   const watch = new StallWatch(
     { stallThresholdMs: 20 },
-    { clock, logger: silentLogger, positions: new SourcePositions() },
+    { logger: silentLogger, positions: new SourcePositions() },
   );
   await watch.start();
-  for (let rounds = 4; !JSON.stringify(watch.samples()).includes('"work"'); rounds += 4) {
+  for (let rounds = 4; !JSON.stringify(await watch.samples()).includes('"work"'); rounds += 4) {
     for (let n = 0; n < rounds; n += 1) work();
     await sleep(50);
   }

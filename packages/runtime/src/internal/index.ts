@@ -19,6 +19,8 @@ export type { ClockOffset } from '../clock/clock-offset.js';
 export { CLOCK_DOUBT_MS, ClockWatch, isAhead, onClockJump } from '../clock/clock-watch.js';
 export { EARLY_MS, onBeat, untilBeatMs } from '../clock/beat.js';
 export { LoopLag } from '../clock/loop-lag.js';
+export { explainStalls, stallCause } from '../clock/recent-stall.js';
+export type { RecentStall } from '../clock/recent-stall.js';
 export { SkewWarning } from '../clock/skew-warning.js';
 export { ListeningTime } from '../clock/listening-time.js';
 export { ListeningTimers } from '../clock/listening-timers.js';

@@ -75,6 +75,7 @@ function region(connected: Partial<Record<Name, number>>, down: readonly Name[] 
       rpc,
     });
     const targets = new ServerTargets({
+      stalls: { isStalled: () => false, findServer: () => undefined },
       identity: {
         nodeName: name,
         region: 'global',

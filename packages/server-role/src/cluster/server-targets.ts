@@ -9,6 +9,7 @@ import type { NodeConnections } from '../rpc/node-connections.js';
 import { isUnsent, type LeaderRetry } from './leader-retry.js';
 import { namedNodeId } from './named-node.js';
 import type { ServerPeers } from './server-peers.js';
+import type { ReportedStalls } from './stalled-agents.js';
 
 export interface ServerTargetsDeps {
   readonly identity: AgentIdentity;
@@ -27,6 +28,7 @@ export interface ServerTargetsDeps {
   readonly nodeOfAllocation: (id: string) => string | undefined;
   readonly namespaceOfAllocation?: (allocationId: string) => string | undefined;
   readonly connections: NodeConnections;
+  readonly stalls: Pick<ReportedStalls, 'isStalled' | 'findServer'>;
   readonly random: Random;
 }
 
@@ -54,10 +56,10 @@ export class ServerTargets implements TargetResolver {
   }
 
   fullName({ nodeId, serverId }: AgentName): AgentName {
-    const { identity, nodes, peers } = this.#deps;
+    const { identity, nodes } = this.#deps;
     if (nodeId !== '') return { nodeId: namedNodeId(nodes(), nodeId), serverId };
     const isKnown = (name: string): boolean =>
-      name === memberName(identity) || peers.find(identity.region, name) !== undefined;
+      name === memberName(identity) || this.#addressOf(name) !== undefined;
     const full = `${serverId}.${identity.region}`;
     return { nodeId, serverId: serverId !== 'leader' && !isKnown(serverId) && isKnown(full) ? full : serverId };
   }
@@ -91,13 +93,18 @@ export class ServerTargets implements TargetResolver {
   }
 
   #server(serverId: string): Destination {
-    const { identity, peers, leaderId } = this.#deps;
+    const { identity, leaderId } = this.#deps;
     const id = serverId === 'leader' ? leaderId() : serverId;
     if (id === undefined) throw apiError('NO_LEADER');
     if (id === identity.serverId || id === memberName(identity)) return this.#here;
-    const peer = peers.find(identity.region, id);
-    if (peer === undefined) throw apiError('SERVER_UNKNOWN', serverId);
-    return { kind: 'server', address: peer.peerAddress, region: identity.region };
+    const address = this.#addressOf(id);
+    if (address === undefined) throw apiError('SERVER_UNKNOWN', serverId);
+    return { kind: 'server', address, region: identity.region };
+  }
+
+  #addressOf(serverId: string): string | undefined {
+    const { identity, peers, stalls } = this.#deps;
+    return peers.find(identity.region, serverId)?.peerAddress ?? stalls.findServer(serverId);
   }
 
   /** Returns synchronously if this server is the leader. */
@@ -116,13 +123,15 @@ export class ServerTargets implements TargetResolver {
   }
 
   async #resolveNode(nodeId: string): Promise<Destination> {
-    const { identity, node, connections } = this.#deps;
+    const { identity, node, connections, stalls } = this.#deps;
     if (nodeId.length !== UUID_LENGTH) throw apiError('NODE_ID_LENGTH');
     const known = node(nodeId);
     if (known === undefined) throw apiError('NODE_UNKNOWN', nodeId);
     const [, major, minor] = /^(\d+)\.(\d+)/.exec(known.attributes['nomad.version'] ?? '') ?? [];
     if (major === undefined) throw apiError('NODE_VERSION_UNKNOWN');
     if (Number(major) === 0 && Number(minor) < 8) throw apiError('NODE_RPC_UNSUPPORTED');
+    // A stuck node loses its connection, and this server answers in its place.
+    if (stalls.isStalled(nodeId)) return { kind: 'node', nodeId };
     const address = await connections.waitFor(nodeId);
     if (connections.isConnected(nodeId)) return { kind: 'node', nodeId };
     if (address === undefined) throw apiError('NODE_UNREACHABLE');

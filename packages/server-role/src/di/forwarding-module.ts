@@ -1,10 +1,12 @@
 import { AgentIdentity, TargetResolver } from '@steppe/agent-core/di';
-import { RelayedRequestHandler, TokenSubstitution } from '@steppe/agent-core/internal';
+import { RelayedRequestHandler, StalledAgents, TokenSubstitution } from '@steppe/agent-core/internal';
 import { ClientRuntime } from '@steppe/client/di';
+import { AgentConfig } from '@steppe/config/di';
+import { Membership } from '@steppe/gossip/di';
 import { awaitLeader, RPC_HOLD_MS } from '@steppe/region/internal';
 import { ReverseSessions, RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, namedLogger, optional, provide, Random } from '@steppe/runtime/di';
-import { ALLOCATIONS, NODES } from '@steppe/state/internal';
+import { ALLOCATIONS, NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ForeignTokens } from '../authentication/foreign-tokens.js';
@@ -12,6 +14,7 @@ import { LeaderRetry } from '../cluster/leader-retry.js';
 import { NodeTokens } from '../cluster/node-tokens.js';
 import { ServerPeers } from '../cluster/server-peers.js';
 import { ServerTargets } from '../cluster/server-targets.js';
+import { ReportedStalls } from '../cluster/stalled-agents.js';
 import { NodeConnections } from '../rpc/node-connections.js';
 
 /** Finds the agent that handles a request. */
@@ -30,23 +33,46 @@ export const forwardingModule = new ContainerModule(({ bind }) => {
   );
   provide(bind(NodeTokens), { state: StateStore, foreign: ForeignTokens }, (deps) => new NodeTokens(deps));
   provide(
+    bind(ReportedStalls),
+    {
+      config: AgentConfig,
+      identity: AgentIdentity,
+      state: StateStore,
+      sessions: ReverseSessions,
+      membership: Membership,
+      peers: ServerPeers,
+      clock: Clock,
+    },
+    ({ config, identity: { region }, state, ...deps }) =>
+      new ReportedStalls({
+        ...deps,
+        region,
+        isAclEnabled: config.acl.enabled === true,
+        nodeKey: (id) => state.snapshot().get(NODE_SECRETS, id)?.digest,
+      }),
+  );
+  bind(StalledAgents).toService(ReportedStalls);
+  bind(RpcContribution).toService(ReportedStalls);
+  provide(
     bind(TargetResolver),
     {
       identity: AgentIdentity,
       client: optional(ClientRuntime),
       peers: ServerPeers,
       connections: NodeConnections,
+      stalls: ReportedStalls,
       leadership: Leadership,
       state: StateStore,
       clock: Clock,
       random: Random,
     },
-    ({ identity, client, peers, connections, leadership, state, clock, random }) =>
+    ({ identity, client, peers, connections, stalls, leadership, state, clock, random }) =>
       new ServerTargets({
         identity,
         localNodeId: () => client?.nodeId,
         peers,
         connections,
+        stalls,
         leaderId: () => leadership.leader()?.id,
         leader: () => awaitLeader(leadership, { clock, timeoutMs: RPC_HOLD_MS }),
         leaderRetry: () => new LeaderRetry(leadership, clock),

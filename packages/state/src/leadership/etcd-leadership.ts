@@ -1,5 +1,5 @@
 import { Backoff, type Clock, type Logger, type Metrics, type Phase, type Startable } from '@steppe/runtime';
-import { abortable, peerTimers, untilBeatMs, WakeableSleep } from '@steppe/runtime/internal';
+import { abortable, peerTimers, stallCause, untilBeatMs, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 import { NEWEST_FORMAT } from '../engine/etcd/etcd-format.js';
@@ -337,7 +337,7 @@ export class EtcdLeadership implements Leadership, Startable {
     if (this.#fence === undefined) return;
     this.#fence = undefined;
     this.#deps.metrics.incrCounter(STATE_METRICS.leaderLost);
-    this.#deps.logger[this.#stopping.signal.aborted ? 'info' : 'warn']('cluster leadership lost', { reason });
+    this.#deps.logger[this.#stopping.signal.aborted ? 'info' : 'warn']('cluster leadership lost', { reason, ...stallCause() });
     this.#tell();
   }
 

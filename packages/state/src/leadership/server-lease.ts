@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
-import { onBeat, peerTimers } from '@steppe/runtime/internal';
+import { onBeat, peerTimers, stallCause } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import type { EtcdClient } from '../engine/etcd/etcd-client.js';
 
@@ -124,7 +124,7 @@ export class ServerLease {
       this.#armExpiry();
       this.#deps.onRenewed();
     } catch (error) {
-      if (this.#current === lease) logger.warn('failed to renew the lease', { error: errorMessage(error) });
+      if (this.#current === lease) logger.warn('failed to renew the lease', { error: errorMessage(error), ...stallCause() });
     }
   }
 

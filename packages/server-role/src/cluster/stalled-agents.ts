@@ -1,0 +1,140 @@
+import {
+  AgentReportStall,
+  asksForStack,
+  stackReply,
+  STALL_REPORT_INTERVAL_MS,
+  type StalledAgents,
+  type StallReport,
+} from '@steppe/agent-core/internal';
+import { parseServerMember, type Membership } from '@steppe/gossip';
+import { apiError, type Reply } from '@steppe/http';
+import type { ApiCall } from '@steppe/http/internal';
+import { nodeKeyOf, rpcEndpoint, type ReverseSessions, type RpcContribution, type RpcIdentity } from '@steppe/rpc';
+import type { Clock } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
+import { Secret } from '@steppe/values';
+import { LRUCache } from '@steppe/values/internal';
+import type { ServerPeers } from './server-peers.js';
+
+export interface StalledAgentsDeps {
+  readonly region: string;
+  readonly isAclEnabled: boolean;
+  /** The digest of a registered node's secret. */
+  readonly nodeKey: (nodeId: string) => string | undefined;
+  readonly sessions: Pick<ReverseSessions, 'onDidChange'>;
+  readonly membership: Pick<Membership, 'members'>;
+  readonly peers: Pick<ServerPeers, 'alive'>;
+  readonly clock: Clock;
+}
+
+interface Stall extends Pick<StallReport, 'stalledMs' | 'stack'> {
+  readonly reportedAtMs: number;
+}
+
+/** A read that an agent has not begun to answer. */
+interface Waiter {
+  readonly agent: string;
+  readonly sentAtMs: number;
+  readonly wantsStack: boolean;
+  readonly giveUp: AbortController;
+}
+
+const MAX_STALLS = 500;
+const VALID_MS = 3.5 * STALL_REPORT_INTERVAL_MS;
+/** A read waits this long for a stall to end. */
+const PATIENCE_MS = 4_000;
+/** The reported start of a stall can be this far off. */
+const SLACK_MS = 1_000;
+
+/**
+ * Knows which agents are stuck, because their watching threads say so, and answers in their place. An agent that is only
+ * slow or disconnected sends no report, and is never called stalled.
+ */
+export class ReportedStalls implements StalledAgents, RpcContribution {
+  readonly endpoints = [rpcEndpoint(AgentReportStall, async (report, { peer }) => this.receive(report, peer))];
+  readonly #deps: StalledAgentsDeps;
+  /** By the ID of a node or the RPC address of a server. */
+  readonly #stalls = new LRUCache<string, Stall>({ max: MAX_STALLS });
+  readonly #waiters = new Set<Waiter>();
+
+  constructor(deps: StalledAgentsDeps) {
+    this.#deps = deps;
+    // Only a running agent connects, so this ends the stall of one that was restarted.
+    deps.sessions.onDidChange(({ nodeId, kind }) => void (kind === 'connected' && this.#stalls.delete(nodeId)));
+  }
+
+  otherServers(): readonly string[] {
+    return this.#deps.peers.alive(this.#deps.region).map(({ peerAddress }) => peerAddress);
+  }
+
+  isStalled(agent: string): boolean {
+    return this.#find(agent) !== undefined;
+  }
+
+  /** The address of a stalled server with this UUID or member name, although gossip may have declared it failed. */
+  findServer(id: string): string | undefined {
+    const address = this.#addressOf(id);
+    return address !== undefined && this.isStalled(address) ? address : undefined;
+  }
+
+  /** @throws PERMISSION_DENIED unless the report has the secret of its node */
+  receive({ node, stalledMs, stack, isDebugEnabled }: StallReport, peer: RpcIdentity): null {
+    const { nodeKey, isAclEnabled, clock } = this.#deps;
+    if (node !== null && nodeKey(node.nodeId) !== nodeKeyOf(new Secret(node.secretId))) throw apiError('PERMISSION_DENIED');
+    const agents = [node?.nodeId, peer.role === 'server' ? this.#addressOf(peer.id) : undefined];
+    const stall = { stalledMs, stack: isAclEnabled || isDebugEnabled ? stack : [], reportedAtMs: clock.monotonic() };
+    for (const agent of agents) {
+      if (agent === undefined) continue;
+      if (stalledMs === 0) this.#stalls.delete(agent);
+      else this.#note(agent, stall);
+    }
+    return null;
+  }
+
+  async guard(agent: string, call: ApiCall, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply> {
+    const isRead = call.method === 'GET';
+    const wantsStack = isRead && asksForStack(call.url);
+    const known = this.#find(agent);
+    // A write that has been sent may still take effect, so only one that arrives during a known stall is refused.
+    if (known !== undefined && (wantsStack || !isRead)) return this.#answer(call, known, wantsStack);
+    if (!isRead) return send(call.signal);
+    const waiter = { agent, sentAtMs: this.#deps.clock.monotonic(), wantsStack, giveUp: new AbortController() };
+    onAbort(call.signal, (reason) => waiter.giveUp.abort(reason));
+    this.#waiters.add(waiter);
+    try {
+      return await send(waiter.giveUp.signal);
+    } catch (error) {
+      const stall = this.#find(agent);
+      if (stall === undefined) throw error;
+      return await this.#answer(call, stall, wantsStack);
+    } finally {
+      this.#waiters.delete(waiter);
+    }
+  }
+
+  #note(agent: string, stall: Stall): void {
+    this.#stalls.set(agent, stall);
+    const { reportedAtMs, stalledMs } = stall;
+    for (const { agent: awaited, sentAtMs, wantsStack, giveUp } of this.#waiters) {
+      // A read from before the stall may be a capture that takes long anyway, and that is meant to show this stall.
+      const isOverdue = sentAtMs >= reportedAtMs - stalledMs - SLACK_MS && reportedAtMs - sentAtMs >= PATIENCE_MS;
+      if (awaited === agent && (wantsStack || isOverdue)) giveUp.abort(new Error('the agent is stalled'));
+    }
+  }
+
+  #answer({ url }: ApiCall, { stalledMs, stack }: Stall, wantsStack: boolean): Promise<Reply> {
+    if (!wantsStack || stack.length === 0) throw apiError('AGENT_STALLED', Math.round(stalledMs / 1_000));
+    return stackReply(url, { stack, stalledMs, nowMs: this.#deps.clock.now() });
+  }
+
+  #find(agent: string): Stall | undefined {
+    const stall = this.#stalls.peek(agent);
+    return stall !== undefined && this.#deps.clock.monotonic() - stall.reportedAtMs < VALID_MS ? stall : undefined;
+  }
+
+  #addressOf(id: string): string | undefined {
+    const { membership, region } = this.#deps;
+    const servers = membership.members().map((member) => parseServerMember(member));
+    return servers.find((server) => server?.region === region && [server.id, server.member.name].includes(id))?.peerAddress;
+  }
+}
