@@ -10,6 +10,10 @@ export type ProfilingErrorDetail =
   | { readonly code: 'TRACE_RUNNING' }
   /** A timed `allocs` profile of this process is already running. */
   | { readonly code: 'ALLOCS_PROFILE_RUNNING' }
+  /** A heap snapshot of this process is being taken. */
+  | { readonly code: 'HEAP_SNAPSHOT_RUNNING' }
+  /** The process lacks the memory or the disk space for a heap snapshot. */
+  | { readonly code: 'HEAP_SNAPSHOT_REFUSED' }
   /** The format is unknown or not available for this profile. Message: `invalid format "<format>": …`. */
   | { readonly code: 'PROFILE_FORMAT_INVALID'; readonly format: string }
   /** The data is not a pprof profile, or the profile cannot be compared with the other one. */

@@ -10,6 +10,7 @@ export type {
   Captures,
   CpuCaptureRequest,
   LookupOptions,
+  ProfileHandlerOptions,
   ProfileResult,
   Profiler,
 } from './profiler/profiler.js';
@@ -23,7 +24,8 @@ export { trackOrigins } from './goroutine/track-origins.js';
 export { GoroutineProfile } from './goroutine/goroutine-profile.js';
 export type { GoroutineProfileDeps } from './goroutine/goroutine-profile.js';
 export { HeapSampler } from './heap/heap-sampler.js';
-export type { HeapSamplerDeps, HeapSnapshot } from './heap/heap-sampler.js';
+export type { HeapReading, HeapSamplerDeps } from './heap/heap-sampler.js';
+export type { HeapSnapshotCost, HeapSnapshotOptions } from './heap/heap-snapshot.js';
 export { HeapProfile } from './heap/heap-profile.js';
 export type { HeapProfileDeps } from './heap/heap-profile.js';
 export { ThreadcreateProfile } from './threads/threadcreate-profile.js';

@@ -58,12 +58,21 @@ export const RESTART_LINK: RestartLink = {
   findLosses: (node, sinceIndex) => callAsNode(node, NodeGetRestartLosses, { sinceIndex }),
 };
 
-/** For an agent that its service manager restarts. */
+/** For an agent that its service manager restarts, or that pauses. */
 export class RestartAnnouncer {
   readonly #deps: Omit<ShutdownDrainDeps, 'clock'>;
 
   constructor(deps: Omit<ShutdownDrainDeps, 'clock'>) {
     this.#deps = deps;
+  }
+
+  /** @returns for how long the servers wait, in milliseconds. @throws if they cannot be asked */
+  async announcePause(): Promise<number> {
+    const { client, rpc } = this.#deps;
+    const heldBack = client.heldBack();
+    if (heldBack !== undefined) throw new Error(heldBack);
+    const request = { ...proofOf(client), isPause: true };
+    return (await callAny(NodeAnnounceRestart, request, { servers: client.servers(), rpc })).waitMs;
   }
 
   /** Never rejects. */

@@ -13,6 +13,7 @@ import { Reloader } from '../reload/reloader.js';
 import { ConsoleRoutes } from '../routes/console-routes.js';
 import { DebugPprofRoutes } from '../routes/debug-pprof-routes.js';
 import { HealthRoutes } from '../routes/health-routes.js';
+import { HeapSnapshotRoutes } from '../routes/heap-snapshot-routes.js';
 import { HostRoutes } from '../routes/host-routes.js';
 import { LogLevelRoutes } from '../routes/log-level-routes.js';
 import { MonitorRoutes } from '../routes/monitor-routes.js';
@@ -21,7 +22,15 @@ import { PprofRoutes } from '../routes/pprof-routes.js';
 import { ReloadRoutes } from '../routes/reload-routes.js';
 import { SelfRoutes } from '../routes/self-routes.js';
 import { UiRoutes } from '../routes/ui-routes.js';
-import { AgentHost, AgentIdentity, HttpRouteContribution, LocalMember, StatsSection } from './tokens.js';
+import {
+  AgentHost,
+  AgentIdentity,
+  ClientPauseGuard,
+  HttpRouteContribution,
+  LocalMember,
+  ServerPauseGuard,
+  StatsSection,
+} from './tokens.js';
 
 /** Routes about the agent itself. */
 export const agentRoutesModule = new ContainerModule(({ bind }) => {
@@ -55,6 +64,24 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
   bind(HttpRouteContribution).toService(LogLevelRoutes);
   provide(bind(PprofRoutes), { profiler: Profiler }, ({ profiler }) => new PprofRoutes({ profiler }));
   bind(HttpRouteContribution).toService(PprofRoutes);
+  provide(
+    bind(HeapSnapshotRoutes),
+    {
+      config: AgentConfig,
+      profiler: Profiler,
+      server: optional(ServerPauseGuard),
+      client: optional(ClientPauseGuard),
+      clock: Clock,
+      logger: namedLogger('agent'),
+    },
+    ({ config: { dataDir }, server, client, ...deps }) =>
+      // The client's guard announces the pause, so it comes last.
+      new HeapSnapshotRoutes(
+        { directory: dataDir || undefined },
+        { ...deps, guards: [server ?? [], client ?? []].flat() },
+      ),
+  );
+  bind(HttpRouteContribution).toService(HeapSnapshotRoutes);
   provide(
     bind(DebugPprofRoutes),
     { config: AgentConfig, profiler: Profiler },

@@ -17,6 +17,7 @@ import {
   RegistrationCheck,
 } from '../client/client-checks.js';
 import { ClientStats } from '../client/client-stats.js';
+import { NodePauseGuard } from '../client/node-pause-guard.js';
 import { RestartAnnouncer } from '../client/restart-link.js';
 import { ShutdownDrain } from '../client/shutdown-drain.js';
 import { TaskApiCalls } from '../client/task-api-calls.js';
@@ -28,7 +29,7 @@ import { ClientDeparture } from '../leave/client-departure.js';
 import { LeaveRequests } from '../leave/leave-requests.js';
 import { RelayedRequestHandler } from '../relay/relayed-request-handler.js';
 import { ClientKeys } from '../rpc/client-keys.js';
-import { AgentIdentity, HealthCheck, Reloadable, StatsSection } from './tokens.js';
+import { AgentIdentity, ClientPauseGuard, HealthCheck, Reloadable, StatsSection } from './tokens.js';
 
 /** The Task API, the drain on shutdown, and the health, metrics and usage of the node. */
 export const clientServicesModule = new ContainerModule(({ bind }) => {
@@ -54,6 +55,11 @@ export const clientServicesModule = new ContainerModule(({ bind }) => {
     bind(RestartAnnouncer),
     { client: ClientRuntime, rpc: RpcClient, logger: namedLogger('client') },
     (deps) => new RestartAnnouncer(deps),
+  );
+  provide(
+    bind(ClientPauseGuard),
+    { client: ClientRuntime, announcer: RestartAnnouncer },
+    (deps) => new NodePauseGuard(deps),
   );
   provide(
     bind<ShutdownDrain | undefined>(ShutdownDrain),

@@ -5,6 +5,7 @@ import type { RequestAdmission as RequestAdmissionType } from '@steppe/http/inte
 import type { Express } from 'express';
 import type * as core from '../index.js';
 import type { LocalMember as LocalMemberType } from '../lifecycle/local-member.js';
+import type { PauseGuard } from '../lifecycle/pause-guard.js';
 import type { StalledAgents as StalledAgentsType, TokenSubstitution as TokenSubstitutionType } from '../relay/api-relay.js';
 
 /** The identity of this agent. */
@@ -80,3 +81,7 @@ export const RequestAdmission = token<RequestAdmissionType>('@steppe/agent/Reque
 
 /** Closes an HTTPS connection whose client certificate is revoked. Only servers have it. */
 export const ClientCertificateCheck = token<(socket: TLSSocket) => void>('@steppe/agent-core/ClientCertificateCheck');
+
+/** What a pause would cost the agent as a server, and as a client. Each is bound if the agent has that role. */
+export const ServerPauseGuard = token<PauseGuard>('@steppe/agent/ServerPauseGuard');
+export const ClientPauseGuard = token<PauseGuard>('@steppe/agent/ClientPauseGuard');

@@ -86,3 +86,6 @@ export type { ListedMembers } from '../di/wiring/service-members.js';
 export { apiDocument } from '../api/api-document.js';
 export { versionText } from '../identity/build.js';
 export { verifyAuditLog } from '../audit/verify-audit-log.js';
+export { ServerPauseGuard } from '../di/tokens.js';
+export { harmfulPause, requireSurvival } from '../lifecycle/pause-guard.js';
+export type { PauseGuard } from '../lifecycle/pause-guard.js';

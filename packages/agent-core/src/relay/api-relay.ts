@@ -6,6 +6,7 @@ import {
   AgentApi,
   FORWARDED_FOR,
   MAX_SHORT_BYTES,
+  PAUSE_HEADER,
   readRelayReply,
   type RelayHead,
   type RelayRequest,
@@ -42,10 +43,13 @@ type Remote = Exclude<Destination, { readonly kind: 'here' }>;
 interface RelayOptions {
   readonly signal: AbortSignal;
   readonly body?: AsyncIterable<Uint8Array>;
+  readonly expectedSilenceMs: () => number;
 }
 
 /** Maximum number of hops: client, its server, a server of the other region or one connected to the node, the node. */
 const MAX_HOPS = 4;
+/** How long an agent that has announced a pause keeps its connection. Its own estimate is too low on a busy machine. */
+const MAX_PAUSE_MS = 600_000;
 /** Only a starting server fails the call itself with `NO_LEADER`. Others send that error as an HTTP reply. */
 const TRY_NEXT_SERVER = ['RPC_UNREACHABLE', 'RPC_PEER_REFUSED', 'NO_LEADER'];
 
@@ -103,10 +107,17 @@ export class ApiRelay {
       ...(Object.keys(headers).length === 0 ? {} : { headers }),
       hops: call.hops + 1,
     };
-    const options: RelayOptions = {
+    let isPausing = false;
+    const reply = await this.#route(call, to, request, {
       signal,
+      expectedSilenceMs: () => (isPausing ? MAX_PAUSE_MS : 0),
       ...(hasBody(call) ? { body: bodyOf(call) } : {}),
-    };
+    });
+    isPausing = reply.headers?.[PAUSE_HEADER] !== undefined;
+    return reply;
+  }
+
+  async #route(call: ApiCall, to: Remote, request: RelayRequest, options: RelayOptions): Promise<Reply> {
     switch (to.kind) {
       case 'server':
         return this.#readReply(this.#deps.rpc.stream(to.address, AgentApi, request, { region: to.region, ...options }));

@@ -108,3 +108,6 @@ function decodeHead(json: Buffer): RelayHead | undefined {
   const { success, output } = v.safeParse(HEAD_JSON, json.toString('utf8'));
   return success ? output : undefined;
 }
+
+/** A header of a reply whose agent stands still before it sends the body: the expected milliseconds. */
+export const PAUSE_HEADER = 'X-Steppe-Pause-Ms';

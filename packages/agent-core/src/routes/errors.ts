@@ -8,6 +8,10 @@ export const AGENT_ERRORS = {
   },
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
   PROFILE_DURATION_INVALID: { status: 400, text: (reason: string) => `invalid duration: ${reason}` },
+  HEAP_SNAPSHOT_HARMFUL: {
+    status: 503,
+    text: (pause: string, harm: string) => `heap snapshot refused: the agent may stand still for ${pause}, and ${harm}`,
+  },
   TASK_PROFILE_INVALID: {
     status: 400,
     text: (name: string, expected: string, value: string) =>

@@ -17,7 +17,6 @@ export class PprofRoutes implements HttpRouteContribution {
       defineRoute({
         path: '/v1/agent/pprof/*',
         methods: 'any',
-        // A heap snapshot has every secret of the agent.
         revealsSecrets: true,
         summary: 'Runtime profiles: cmdline, profile, trace, and named ones such as heap.',
         describes: {

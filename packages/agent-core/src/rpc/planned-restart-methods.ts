@@ -1,14 +1,17 @@
 import type { RestartGrant, RestartLoss } from '@steppe/domain/internal';
 import { count, type Infer } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
-import { nodeRequest, type NodeProof } from './node-request.js';
+import * as v from 'valibot';
+import { nodeRequest } from './node-request.js';
 
 const callers = ['server', 'client'] as const;
 
-/** Asks the leader to wait for the calling node, whose agent is about to restart. Idempotent. */
-export const NodeAnnounceRestart = defineRpcMethod<NodeProof, RestartGrant>('Node.AnnounceRestart', {
+const ANNOUNCEMENT = nodeRequest({ isPause: v.optional(v.boolean()) });
+
+/** Asks the leader to wait for the calling node, whose agent is about to restart or to pause. Idempotent. */
+export const NodeAnnounceRestart = defineRpcMethod<Infer<typeof ANNOUNCEMENT>, RestartGrant>('Node.AnnounceRestart', {
   callers,
-  schema: nodeRequest({}),
+  schema: ANNOUNCEMENT,
 });
 
 const LOSSES_REQUEST = nodeRequest({ sinceIndex: count });

@@ -63,7 +63,7 @@ const RECORD = v.variant('type', [
   }),
   v.object({
     type: v.literal('heap'),
-    profile: v.object({ head: heapNode(), samples: v.array(v.object({ nodeId: ID })) }),
+    profile: v.object({ head: heapNode(), samples: v.array(v.object({ nodeId: ID, size: integer(1, 2 ** 40) })) }),
     interval: integer(1, 2 ** 40),
   }),
   v.object({ type: v.literal('map'), script: v.string(), url: v.string(), base64: v.string() }),

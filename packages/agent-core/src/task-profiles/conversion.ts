@@ -7,7 +7,7 @@ export type TaskProfileKind = (typeof TASK_PROFILE_KINDS)[number];
 export const TASK_PROFILE_FORMATS = ['pprof', 'collapsed', 'html', 'speedscope'] as const;
 
 /** Microseconds and bytes between samples. The heap is sampled only briefly, so more densely than an agent's. */
-export const SAMPLING_INTERVALS = { cpu: 10_000, heap: 65_536 } as const;
+export const SAMPLING_INTERVALS = { cpu: 10_000, heap: 60_480 } as const;
 
 /** The exit code with which the converter reports a reason on stderr. */
 export const EXIT_REFUSED = 65;

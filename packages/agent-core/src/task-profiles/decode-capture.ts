@@ -23,9 +23,7 @@ export async function decodeCapture(
   const facts = { timeMs, durationMs, intervalMs: SAMPLING_INTERVALS.cpu / 1_000 };
   const samplesOf = (record: CaptureRecord): readonly StackSample[] => {
     if (record.type !== kind) return [];
-    if (record.type === 'heap') {
-      return heapSamples(record.profile, positions).map(({ stack, values }) => ({ stack, values: values.slice(2) }));
-    }
+    if (record.type === 'heap') return heapSamples(record.profile, record.interval, positions);
     const profile = { nodes: record.nodes, startTime: 0, endTime: 0 };
     return cpuProfile([{ thread: 'main', profile }], positions, facts).samples;
   };
@@ -48,7 +46,9 @@ const HEAP_PROFILE = {
     { type: 'inuse_space', unit: 'bytes' },
   ],
   periodType: { type: 'space', unit: 'bytes' },
-  comments: ['objects that were allocated during the capture and were still in use at its end; objects count samples'],
+  comments: [
+    'objects that were allocated during the capture and were still in use at its end; sizes and counts are estimates',
+  ],
 };
 
 interface MapParts {

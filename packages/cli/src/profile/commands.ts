@@ -39,6 +39,16 @@ export const PROFILE_GROUP: CommandGroup = {
       load: async () => (await import('./profile-capture.js')).lookupProfile('mutex'),
     },
     {
+      name: 'profile retainers',
+      synopsis: 'show what retains the most memory in a saved heap snapshot',
+      load: async () => (await import('./profile-snapshot.js')).profileRetainers,
+    },
+    {
+      name: 'profile snapshot',
+      synopsis: 'save a heap snapshot of an agent to a file',
+      load: async () => (await import('./profile-snapshot.js')).profileSnapshot,
+    },
+    {
       name: 'profile threadcreate',
       synopsis: 'save a thread profile of an agent to a file',
       load: async () => (await import('./profile-capture.js')).lookupProfile('threadcreate'),

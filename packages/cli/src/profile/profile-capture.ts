@@ -12,7 +12,7 @@ import { readBody } from '../shared/read-body.js';
 import { FILE_EXTENSIONS, MAX_PROFILE_BYTES, saveProfile, TOP_FLAG, topOf } from './profile-output.js';
 import { findTask, selectsTask, TASK_FLAGS, type TaskFlags } from './task-target.js';
 
-const TARGET_FLAGS = {
+export const TARGET_FLAGS = {
   ...CLIENT_FLAGS,
   'node-id': { kind: 'string', value: 'node id or prefix', usage: 'the client node with this ID, prefix or name' },
   'server-id': { kind: 'string', value: 'member name', usage: 'the server with this name or ID, or leader' },
@@ -173,10 +173,13 @@ async function saveStacks(
   return 0;
 }
 
+export const agentQuery = async (client: ApiClient, target: Target): Promise<RequestParameters> => ({
+  node_id: await resolveNodeId(client, target['node-id'] ?? ''),
+  server_id: target['server-id'] ?? '',
+});
+
 async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
-  const nodeId = await resolveNodeId(client, target['node-id'] ?? '');
-  const agent = { node_id: nodeId, server_id: target['server-id'] ?? '' };
-  return readProfile(client, '/v1/agent/pprof/{rest}', { rest: name, ...agent, ...query });
+  return readProfile(client, '/v1/agent/pprof/{rest}', { rest: name, ...(await agentQuery(client, target)), ...query });
 }
 
 const readProfile = (client: ApiClient, path: string, query: RequestParameters): Promise<Buffer> =>

@@ -1,11 +1,15 @@
 import type { Clock } from '@steppe/runtime';
+import { SerialQueue } from '@steppe/runtime/internal';
+import { formatBytes } from '@steppe/values/internal';
+import { setImmediate } from 'node:timers/promises';
 import type { ProcessFacts } from '../profiler/process-facts.js';
 import type { ProfileContribution, ProfileRequest } from '../profiler/profile-contribution.js';
 import type { SourcePositions } from '../stack/source-positions.js';
 import type { StackProfile, StackSample } from '../stack/stack-profile.js';
 import { textRecords } from '../stack/text-records.js';
-import { HEAP_INTERVAL_BYTES, type HeapSampler, type HeapSnapshot } from './heap-sampler.js';
-import { heapSamples } from './heap-samples.js';
+import { HEAP_INTERVAL_BYTES, type HeapReading, type HeapSampler } from './heap-sampler.js';
+import { heapSamples, type SampledHeap } from './heap-samples.js';
+import { memoryParts, readThreadHeaps } from './memory-parts.js';
 
 export interface HeapProfileDeps {
   readonly sampler: HeapSampler;
@@ -14,50 +18,86 @@ export interface HeapProfileDeps {
   readonly clock: Clock;
 }
 
+/** Go's sampling rate, which {@link HEAP_INTERVAL_BYTES} approximates. */
+const PERIOD_BYTES = 524_288;
+/** With fewer samples, even the total is uncertain by more than a fifth. */
+const FEW_SAMPLES = 25;
+
+const SAMPLE_TYPES = [
+  { type: 'alloc_objects', unit: 'count' },
+  { type: 'alloc_space', unit: 'bytes' },
+  { type: 'inuse_objects', unit: 'count' },
+  { type: 'inuse_space', unit: 'bytes' },
+] as const;
+
 /**
- * Live objects on the heap of this thread (`heap`, `allocs`), whose `alloc_…` values repeat the `inuse_…` ones. Over a
- * period, `allocs` has all allocations instead. Objects are counted in samples.
+ * The memory of the process (`heap`, `allocs`): the objects of this thread by their stack, and the rest by its kind. Over a
+ * period, `allocs` has all allocations instead.
  */
 export class HeapProfile implements ProfileContribution {
   readonly name: 'heap' | 'allocs';
   readonly capture?: ProfileContribution['capture'];
   readonly #deps: HeapProfileDeps;
+  readonly #turns = new SerialQueue();
+  #threadHeaps: ReturnType<typeof readThreadHeaps> | undefined;
 
-  /** @param name - `allocs` shows allocations first and, as in Go, never triggers a garbage collection */
+  /** @param name - `allocs` shows allocations first and, as in Go, ignores `gc` */
   constructor(name: 'heap' | 'allocs', deps: HeapProfileDeps) {
     this.name = name;
     this.#deps = deps;
     if (name === 'allocs') this.capture = (durationMs, request) => this.#captureAllocations(durationMs, request);
   }
 
-  async collect({ debug, gc }: ProfileRequest): Promise<StackProfile | string> {
-    const { sampler, positions } = this.#deps;
-    const snapshot = await sampler.read({ collectGarbage: this.name === 'heap' && gc > 0 });
-    const samples = heapSamples(snapshot.profile, positions);
-    const comments = this.#comments(snapshot);
-    return debug === 0 ? this.#profile(samples, comments) : textForm(samples, comments);
+  async collect({ debug, gc, signal }: ProfileRequest): Promise<StackProfile | string> {
+    const { sampler, positions, process, clock } = this.#deps;
+    const threadHeaps = await (this.#threadHeaps ??= readThreadHeaps(clock).finally(() => {
+      this.#threadHeaps = undefined;
+    }));
+    const reading = await sampler.read({ collectGarbage: this.name === 'heap' && gc > 0 });
+    // Requests that share a reading are encoded in separate turns of the event loop.
+    await this.#turns.run(() => setImmediate());
+    signal.throwIfAborted();
+    const live = heapSamples(reading.profile, HEAP_INTERVAL_BYTES, positions);
+    const samples = live.map(({ stack, values }) => ({ stack, values: [...values, ...values] }));
+    const usage = process.memoryUsage();
+    const parts = memoryParts(usage, totalOf(live, 1), threadHeaps);
+    const silent = threadHeaps.filter((bytes) => bytes === undefined).length;
+    const all = [['sampled heap', totalOf(live, 1)] as const, ...parts];
+    const comments = [
+      describeHistory(reading),
+      describeSamples(reading.profile),
+      `resident size ${formatBytes(usage.rss)}: ${all.map(([name, bytes]) => `${name} ${formatBytes(bytes)}`).join(', ')}`,
+      ...(silent === 0 ? [] : [`the heaps of ${silent} threads that did not answer count as (native and other)`]),
+      ...(this.name === 'allocs' ? ['without a duration, collected objects are not recorded'] : []),
+    ];
+    // The text format has no way to show bytes whose objects were not counted, except in comments.
+    const exact = [...parts, ...Object.entries(usage)].map(([name, bytes]) => `memory ${name}: ${bytes} bytes`);
+    if (debug !== 0) return textForm(samples, [...comments, ...exact]);
+    const rows = parts.map(([functionName, bytes]) => ({
+      stack: [{ functionName, file: '', line: 0 }],
+      values: [0, 0, 0, bytes],
+    }));
+    return this.#profile([...samples, ...rows], comments);
   }
 
   async #captureAllocations(durationMs: number, { debug, signal }: ProfileRequest): Promise<StackProfile | string> {
     const { sampler, positions, clock } = this.#deps;
     const timeMs = clock.now();
-    const all = heapSamples(await sampler.captureAllocations(durationMs, signal), positions);
-    // V8 does not tell which of the objects are still in use.
-    const samples = all.map((sample) => ({ ...sample, values: [...sample.values.slice(0, 2), 0, 0] }));
-    const comments = ['all allocations of the period, including collected objects; inuse values are not measured'];
-    return debug === 0 ? { ...this.#profile(samples, comments), timeMs, durationMs } : textForm(samples, comments);
+    const sampled = await sampler.captureAllocations(durationMs, signal);
+    const samples = heapSamples(sampled, HEAP_INTERVAL_BYTES, positions);
+    const comments = [
+      'all allocations of the period, including collected objects; V8 does not tell which are still in use',
+      describeSamples(sampled),
+    ];
+    if (debug !== 0) return textForm(samples, comments);
+    return { ...this.#profile(samples, comments), sampleTypes: SAMPLE_TYPES.slice(0, 2), timeMs, durationMs };
   }
 
   #profile(samples: readonly StackSample[], comments: readonly string[]): StackProfile {
     return {
-      sampleTypes: [
-        { type: 'alloc_objects', unit: 'count' },
-        { type: 'alloc_space', unit: 'bytes' },
-        { type: 'inuse_objects', unit: 'count' },
-        { type: 'inuse_space', unit: 'bytes' },
-      ],
+      sampleTypes: SAMPLE_TYPES,
       periodType: { type: 'space', unit: 'bytes' },
-      period: HEAP_INTERVAL_BYTES,
+      period: PERIOD_BYTES,
       ...(this.name === 'allocs' ? { defaultSampleType: 'alloc_space' } : {}),
       timeMs: this.#deps.clock.now(),
       durationMs: 0,
@@ -65,27 +105,29 @@ export class HeapProfile implements ProfileContribution {
       samples,
     };
   }
-
-  #comments({ sinceMs, restarted }: HeapSnapshot): string[] {
-    const since = new Date(sinceMs).toISOString();
-    return [
-      restarted
-        ? `heap sampler restarted at ${since} because another inspector client had stopped it: earlier allocations are missing`
-        : `heap sampled since ${since}: earlier allocations are missing`,
-      'alloc values equal inuse values, unless allocs is taken with seconds; objects count samples; memory outside the V8 heap of the profiled thread does not appear',
-      ...Object.entries(this.#deps.process.memoryUsage()).map(([name, bytes]) => `memory ${name}: ${bytes} bytes`),
-    ];
-  }
 }
+
+function describeHistory({ sinceMs, restarted }: HeapReading): string {
+  const since = new Date(sinceMs).toISOString();
+  return restarted
+    ? `heap sampler restarted at ${since} because another inspector client had stopped it: older objects have no stack`
+    : `heap sampled since ${since}: older objects have no stack`;
+}
+
+const describeSamples = ({ samples: { length } }: SampledHeap): string =>
+  `${length < FEW_SAMPLES ? 'few samples: only ' : 'samples: '}${length}, one per 512 KiB; sizes and counts of functions are estimates`;
+
+const totalOf = (samples: readonly StackSample[], type: number): number =>
+  samples.reduce((sum, { values }) => sum + (values[type] ?? 0), 0);
 
 /** Nomad: prints twice the sampling rate. */
 function textForm(samples: readonly StackSample[], comments: readonly string[]): string {
-  const total = [0, 1, 2, 3].map((type) => samples.reduce((sum, { values }) => sum + (values[type] ?? 0), 0));
-  const head = `heap profile: ${heapValues(total)} @ heap/${2 * HEAP_INTERVAL_BYTES}\n`;
+  const total = (samples[0]?.values ?? SAMPLE_TYPES).map((_, type) => totalOf(samples, type));
+  const head = `heap profile: ${heapValues(total)} @ heap/${2 * PERIOD_BYTES}\n`;
   const remarks = comments.map((comment) => `# ${comment}\n`).join('');
   return head + textRecords(samples, ({ values }) => heapValues(values)) + remarks;
 }
 
 /** Memory in use, followed by allocated memory in brackets. */
-const heapValues = ([allocObjects = 0, allocBytes = 0, objects = 0, bytes = 0]: readonly number[]): string =>
-  `${objects}: ${bytes} [${allocObjects}: ${allocBytes}]`;
+const heapValues = ([allocObjects, allocBytes, objects, bytes]: readonly number[]): string =>
+  `${objects ?? '?'}: ${bytes ?? '?'} [${allocObjects}: ${allocBytes}]`;

@@ -1,12 +1,23 @@
 import { errorMessage } from '@steppe/values';
 import { sleep, type Clock, type Logger, type Phase, type Startable } from '@steppe/runtime';
 import type { Session } from 'node:inspector/promises';
+import { setImmediate } from 'node:timers/promises';
+import v8 from 'node:v8';
 import { profilingError } from '../errors.js';
 import { keepAlive, openSession } from '../inspector/inspector-session.js';
 import type { SampledHeap } from './heap-samples.js';
 
-/** Average number of allocated bytes per sample. This is Go's rate, which is cheap enough for continuous sampling. */
-export const HEAP_INTERVAL_BYTES = 524_288;
+/**
+ * Average number of allocated bytes per sample: about Go's rate, which is cheap enough for continuous sampling. The common
+ * sizes of objects divide it, so that each gives its samples another weight, by which `countObjects` recognizes it.
+ */
+export const HEAP_INTERVAL_BYTES = 524_160;
+
+/** After a reading, the program runs this many times as long as the reading took before the next one begins. */
+const REST_FACTOR = 4;
+
+/** Newer versions of Node.js have `startHeapProfile`. */
+const engine: typeof v8 & { readonly startHeapProfile?: (options: object) => unknown } = v8;
 
 const WITH_GARBAGE = { includeObjectsCollectedByMajorGC: true, includeObjectsCollectedByMinorGC: true };
 
@@ -29,8 +40,8 @@ export interface HeapSamplerDeps {
   readonly logger: Logger;
 }
 
-/** A snapshot of the sampler's data. */
-export interface HeapSnapshot {
+/** The sampler's data at one time. */
+export interface HeapReading {
   readonly profile: SampledHeap;
   /** Start of the sampling in Unix milliseconds. */
   readonly sinceMs: number;
@@ -51,7 +62,10 @@ export class HeapSampler implements Startable {
   #sinceMs = 0;
   #restarted = false;
   /** Stands in for readings during a capture, whose samples include garbage. */
-  #beforeCapture: Promise<HeapSnapshot> | undefined;
+  #beforeCapture: Promise<HeapReading> | undefined;
+  /** The reading that all waiting callers share. */
+  #next: { collectGarbage: boolean; readonly reading: Promise<HeapReading> } | undefined;
+  #restUntilMs = 0;
 
   constructor(deps: HeapSamplerDeps) {
     this.#deps = deps;
@@ -79,15 +93,30 @@ export class HeapSampler implements Startable {
   }
 
   /**
-   * Reads the samples of live objects. V8 collects garbage for this, which stops the thread for about 0.15 s with a heap of
-   * 235 MB.
-   * @param options - `collectGarbage`: runs a full garbage collection first, which takes as long again
+   * Reads the samples of the objects that have not been collected. Before Node.js 26, V8 collects garbage for this, which
+   * stops the thread for about a millisecond per MB of heap.
+   * @param options - `collectGarbage`: runs a full garbage collection first
    * @throws PROFILING_UNAVAILABLE
    */
-  async read({ collectGarbage }: { readonly collectGarbage: boolean }): Promise<HeapSnapshot> {
-    const session = await this.#ensureSession();
-    if (collectGarbage) await keepAlive(session.post('HeapProfiler.collectGarbage'));
-    return this.#beforeCapture ?? this.#snapshot(session);
+  read({ collectGarbage }: { readonly collectGarbage: boolean }): Promise<HeapReading> {
+    this.#next ??= { collectGarbage, reading: this.#readAfterRest() };
+    this.#next.collectGarbage ||= collectGarbage;
+    return this.#next.reading;
+  }
+
+  async #readAfterRest(): Promise<HeapReading> {
+    const { clock } = this.#deps;
+    const restMs = this.#restUntilMs - clock.monotonic();
+    await (restMs > 0 ? sleep(clock, restMs) : setImmediate());
+    const startMs = clock.monotonic();
+    try {
+      const session = await this.#ensureSession();
+      if (this.#next?.collectGarbage === true) await keepAlive(session.post('HeapProfiler.collectGarbage'));
+      return await (this.#beforeCapture ?? this.#readNow(session));
+    } finally {
+      this.#next = undefined;
+      this.#restUntilMs = clock.monotonic() + REST_FACTOR * (clock.monotonic() - startMs);
+    }
   }
 
   /**
@@ -101,7 +130,7 @@ export class HeapSampler implements Startable {
     signal.throwIfAborted();
     if (this.#beforeCapture !== undefined)
       throw profilingError({ code: 'ALLOCS_PROFILE_RUNNING' }, 'allocation profiling already in use');
-    this.#beforeCapture = this.#snapshot(session);
+    this.#beforeCapture = this.#readNow(session);
     try {
       await this.#beforeCapture;
       await this.#restartSampling(session, WITH_GARBAGE);
@@ -116,7 +145,7 @@ export class HeapSampler implements Startable {
     }
   }
 
-  async #snapshot(session: Session): Promise<HeapSnapshot> {
+  async #readNow(session: Session): Promise<HeapReading> {
     let profile: SampledHeap;
     try {
       profile = await readSampledHeap(session);
@@ -149,14 +178,20 @@ export class HeapSampler implements Startable {
     }
   }
 
-  async #restartSampling(session: Session, mode: object = {}): Promise<void> {
+  async #restartSampling(session: Session, mode?: typeof WITH_GARBAGE): Promise<void> {
     // Fails if another client has stopped the sampler.
     await session.post('HeapProfiler.stopSampling').catch(() => undefined);
     await this.#startSampling(session, mode);
     this.#restarted = false;
   }
 
-  async #startSampling(session: Session, mode: object = {}): Promise<void> {
+  async #startSampling(session: Session, mode?: typeof WITH_GARBAGE): Promise<void> {
+    try {
+      // The inspector always asks V8 to collect garbage before each reading, but it joins a sampler that already runs.
+      if (mode === undefined) engine.startHeapProfile?.({ sampleInterval: HEAP_INTERVAL_BYTES, stackDepth: 128 });
+    } catch {
+      // The sampler already runs.
+    }
     await session.post('HeapProfiler.startSampling', { samplingInterval: HEAP_INTERVAL_BYTES, ...mode });
     this.#sinceMs = this.#deps.clock.now();
   }

@@ -1,10 +1,11 @@
 import type { CallFrame, SourcePositions } from '../stack/source-positions.js';
 import type { Frame, StackSample } from '../stack/stack-profile.js';
+import { countObjects } from './count-objects.js';
 
-/** The result of V8's sampler: the call tree, and one entry per sample. */
+/** The result of V8's sampler: the call tree, and one entry per sample with the bytes that it stands for. */
 export interface SampledHeap {
   readonly head: SampledHeapNode;
-  readonly samples: readonly { readonly nodeId: number }[];
+  readonly samples: readonly { readonly nodeId: number; readonly size: number }[];
 }
 
 export interface SampledHeapNode {
@@ -16,12 +17,15 @@ export interface SampledHeapNode {
 }
 
 /**
- * Live objects by the stack that allocated them: `[objects, bytes, objects, bytes]`. V8 extrapolates the bytes from the
- * samples. Objects are the samples themselves, because their actual number is unknown.
+ * Objects by the stack that allocated them: `[objects, bytes]`, both extrapolated from the samples.
+ * @param interval - the average number of bytes between two samples
  */
-export function heapSamples(profile: SampledHeap, positions: SourcePositions): StackSample[] {
-  const counts = new Map<number, number>();
-  for (const { nodeId } of profile.samples) counts.set(nodeId, (counts.get(nodeId) ?? 0) + 1);
+export function heapSamples(profile: SampledHeap, interval: number, positions: SourcePositions): StackSample[] {
+  const weights = new Map<number, Map<number, number>>();
+  for (const { nodeId, size } of profile.samples) {
+    const ofNode = weights.get(nodeId) ?? new Map<number, number>();
+    weights.set(nodeId, ofNode.set(size, (ofNode.get(size) ?? 0) + 1));
+  }
   const samples: StackSample[] = [];
   const pending: { readonly node: SampledHeapNode; readonly callers: readonly Frame[] }[] = [
     { node: profile.head, callers: [] },
@@ -31,8 +35,7 @@ export function heapSamples(profile: SampledHeap, positions: SourcePositions): S
     const { node, callers } = next;
     const stack = node === profile.head ? [] : [positions.frameOf(node.callFrame), ...callers];
     if (node.selfSize > 0) {
-      const objects = counts.get(node.id) ?? 1;
-      samples.push({ stack, values: [objects, node.selfSize, objects, node.selfSize] });
+      samples.push({ stack, values: [countObjects(weights.get(node.id), node.selfSize, interval), node.selfSize] });
     }
     for (const child of node.children) pending.push({ node: child, callers: stack });
   }

@@ -22,3 +22,8 @@ export function profileHeaders({ contentKind, filename }: ProfileResult): Readon
     'Content-Type': 'application/octet-stream',
   };
 }
+
+export const HEAP_SNAPSHOT_HEADERS: Readonly<Record<string, string>> = {
+  ...profileHeaders({ bytes: new Uint8Array(), contentKind: 'binary', filename: 'heap.heapsnapshot' }),
+  'Cache-Control': 'no-store',
+};

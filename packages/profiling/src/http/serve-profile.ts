@@ -1,10 +1,12 @@
 import { HttpRefusal, type HttpExchange } from '@steppe/runtime/internal';
 import { goQuote, isSteppeError, shorten } from '@steppe/values';
 import { escapeHtml } from '@steppe/values/internal';
+import type { IncomingMessage } from 'node:http';
+import { pipeline } from 'node:stream/promises';
 import type { ProfilingErrorDetail } from '../errors.js';
 import { parseProfileFormat } from '../format/profile-format.js';
-import type { Profiler, ProfileResult } from '../profiler/profiler.js';
-import { profileHeaders } from './profile-headers.js';
+import type { ProfileHandlerOptions, Profiler, ProfileResult } from '../profiler/profiler.js';
+import { HEAP_SNAPSHOT_HEADERS, profileHeaders } from './profile-headers.js';
 
 /** The length of a CPU profile without `seconds`, which `go tool pprof` expects. */
 const PROFILE_SECONDS = 30;
@@ -14,12 +16,32 @@ const STATUSES: ReadonlyMap<string, number> = new Map<ProfilingErrorDetail['code
   ['CPU_PROFILE_RUNNING', 409],
   ['TRACE_RUNNING', 409],
   ['ALLOCS_PROFILE_RUNNING', 409],
+  ['HEAP_SNAPSHOT_RUNNING', 409],
+  ['HEAP_SNAPSHOT_REFUSED', 503],
   ['PROFILING_UNAVAILABLE', 503],
 ]);
 
+const SNAPSHOT_DENIED =
+  'permission denied: a heap snapshot holds secrets, so the option authorizeSnapshot must allow it';
+
+interface ServeOptions<Request extends IncomingMessage> {
+  readonly maxSeconds: number;
+  readonly authorizeSnapshot: ProfileHandlerOptions<Request>['authorizeSnapshot'];
+}
+
 /** Answers with the profile that the last segment of the path names, so that the prefix does not matter. */
-export async function serveProfile(profiler: Profiler, maxSeconds: number, exchange: HttpExchange): Promise<void> {
+export async function serveProfile<Request extends IncomingMessage>(
+  profiler: Profiler,
+  { maxSeconds, authorizeSnapshot }: ServeOptions<Request>,
+  exchange: HttpExchange<Request>,
+): Promise<void> {
   try {
+    if (lastSegment(exchange.path) === 'heapsnapshot') {
+      const verdict: unknown = await authorizeSnapshot?.(exchange.request);
+      if (verdict !== true) throw new HttpRefusal(403, SNAPSHOT_DENIED);
+      const snapshot = await profiler.heapSnapshot({ signal: exchange.signal });
+      return await pipeline(snapshot, exchange.response.writeHead(200, HEAP_SNAPSHOT_HEADERS));
+    }
     const result = await capture(profiler, maxSeconds, exchange);
     exchange.response.writeHead(200, { ...profileHeaders(result), 'Cache-Control': 'no-store' }).end(result.bytes);
   } catch (error) {

@@ -2,7 +2,7 @@
  * Shared with the routes of the agent. Not a public API.
  * @packageDocumentation
  */
-export { profileHeaders } from '../http/profile-headers.js';
+export { HEAP_SNAPSHOT_HEADERS, profileHeaders } from '../http/profile-headers.js';
 export { cpuProfile } from '../cpu/cpu-profile.js';
 export { describeFormat, parseProfileFormat } from '../format/profile-format.js';
 export { heapSamples } from '../heap/heap-samples.js';

@@ -1,6 +1,8 @@
 import type { Startable } from '@steppe/runtime';
 import { createHttpHandler, Operations } from '@steppe/runtime/internal';
+import { checkOptions } from '@steppe/values/internal';
 import { profilingError } from '../errors.js';
+import { HeapSnapshots } from '../heap/heap-snapshot.js';
 import { serveProfile } from '../http/serve-profile.js';
 import { MAX_SECONDS, ProfilerImpl } from './profiler-impl.js';
 import type { Supply } from './profiler-parts.js';
@@ -14,6 +16,7 @@ export function assembleProfiler(supply: Supply, monitors: readonly Startable[],
   const { options, clock, logger, process, positions, history, profiles, tasks } = supply;
   const inner = new ProfilerImpl(options, { clock, process, positions, history, profiles });
   const maxSeconds = options.maxSeconds ?? MAX_SECONDS;
+  const snapshots = new HeapSnapshots(supply.sampler);
   const captures = new Operations();
   const close = async (): Promise<void> => {
     const message = 'profiling is not available: the profiler is closed';
@@ -30,11 +33,14 @@ export function assembleProfiler(supply: Supply, monitors: readonly Startable[],
     profile: (request) => captures.run(request?.signal, (signal) => inner.profile({ ...request, signal })),
     trace: (request) => captures.run(request?.signal, (signal) => inner.trace({ ...request, signal })),
     lookup: (name, request) => captures.run(request?.signal, (signal) => inner.lookup(name, { ...request, signal })),
-    handler: (handlerOptions = {}) =>
-      createHttpHandler(handlerOptions, {
+    heapSnapshot: (request) => captures.run(request?.signal, (signal) => snapshots.take(request ?? {}, signal)),
+    handler: ({ authorizeSnapshot, ...access } = {}) => {
+      checkOptions('handler', { authorizeSnapshot }, { authorizeSnapshot: 'function' });
+      return createHttpHandler(access, {
         logger,
-        serve: (exchange) => serveProfile(outermost(), maxSeconds, exchange),
-      }),
+        serve: (exchange) => serveProfile(outermost(), { maxSeconds, authorizeSnapshot }, exchange),
+      });
+    },
     close: () => (closing ??= close()),
   };
 }

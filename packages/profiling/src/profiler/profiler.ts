@@ -1,7 +1,9 @@
 import type { HttpHandler, HttpHandlerOptions } from '@steppe/runtime/internal';
 import type { IncomingMessage } from 'node:http';
+import type { Readable } from 'node:stream';
 import type { FormattedProfile, ProfileFormat } from '../format/profile-format.js';
 import type { TaskRegistry } from '../goroutine/task-registry.js';
+import type { HeapSnapshotOptions } from '../heap/heap-snapshot.js';
 
 /** A finished capture: the response body and the data for its headers. */
 export type ProfileResult = FormattedProfile;
@@ -64,12 +66,24 @@ export interface Captures {
   readonly names: readonly string[];
 }
 
+export interface ProfileHandlerOptions<Request extends IncomingMessage = IncomingMessage>
+  extends HttpHandlerOptions<Request> {
+  /** Called after `authorize` for a heap snapshot, which holds every secret of the program. Default: refuses everyone. */
+  readonly authorizeSnapshot?: (request: Request) => boolean | Promise<boolean>;
+}
+
 /** The profiler of this process. */
 export interface Profiler extends Captures {
   /** The background work that the profile `goroutine` lists. */
   readonly tasks: TaskRegistry;
+  /**
+   * Takes a snapshot of this thread's heap for Chrome's developer tools. It holds every secret of the program, and the
+   * thread stands still for seconds. Read the stream to its end, or destroy it.
+   * @throws HEAP_SNAPSHOT_RUNNING, HEAP_SNAPSHOT_REFUSED, PROFILING_UNAVAILABLE
+   */
+  heapSnapshot(options?: HeapSnapshotOptions): Promise<Readable>;
   /** Creates a handler that serves the profiles. They reveal code and cost CPU time, so it must be protected. */
-  handler<Request extends IncomingMessage>(options?: HttpHandlerOptions<Request>): HttpHandler<Request>;
+  handler<Request extends IncomingMessage>(options?: ProfileHandlerOptions<Request>): HttpHandler<Request>;
   /** Stops all sampling. Running and later captures fail with `PROFILING_UNAVAILABLE`. */
   close(): Promise<void>;
 }

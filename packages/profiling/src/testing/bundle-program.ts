@@ -3,14 +3,24 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
+const run = promisify(execFile);
 const ESBUILD = fileURLToPath(new URL('../../../../node_modules/.bin/esbuild', import.meta.url));
-const OPTIONS = ['--bundle', '--format=esm', '--platform=node', '--sourcemap', '--conditions=@steppe/source'];
 /** CommonJS modules in the bundle need `require`. */
-const BANNER = "--banner:js=import { createRequire as requireOf } from 'node:module'; const require = requireOf(import.meta.url);";
+const BANNER = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
 
-/** Bundles a program of this directory with a source map. @returns the path of the bundle */
+export async function runEsbuild(source: string, target: string, options: readonly string[]): Promise<void> {
+  await run(ESBUILD, [source, ...options, '--log-level=error', `--outfile=${target}`]);
+}
+
+/** Bundles a program of this directory with its source map. @returns the path of the bundle */
 export async function bundleProgram(name: string, directory: string): Promise<string> {
-  const [source, bundle] = [fileURLToPath(new URL(`${name}.ts`, import.meta.url)), join(directory, `${name}.mjs`)];
-  await promisify(execFile)(ESBUILD, [source, ...OPTIONS, BANNER, '--log-level=error', `--outfile=${bundle}`]);
+  const bundle = join(directory, `${name}.mjs`);
+  const options = ['--bundle', '--format=esm', '--platform=node', '--sourcemap', '--conditions=@steppe/source'];
+  await runEsbuild(fileURLToPath(new URL(`${name}.ts`, import.meta.url)), bundle, [...options, `--banner:js=${BANNER}`]);
   return bundle;
+}
+
+/** @returns what the program has printed */
+export async function runNode(...args: string[]): Promise<string> {
+  return (await run(process.execPath, ['--no-warnings', ...args], { maxBuffer: 16_777_216 })).stdout;
 }

@@ -44,10 +44,11 @@ import { bindSecret, hasNodeSecret, ownNode, requireNodeSecret } from './node-se
 import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
 import { whyOutdated } from './outdated-nodes.js';
 import {
-  hasRestartNotice,
+  PAUSE_NOTICE,
   PlannedRestarts,
   RESTART_WAIT_MS,
   restartLosses,
+  restartNoticeOf,
   withoutRestartNotice,
 } from './planned-restarts.js';
 import { registeredNode } from './registered-node.js';
@@ -232,23 +233,25 @@ export class NodeRegistry implements Startable {
 
   /**
    * Waits longer than usual for a node whose agent is about to restart, until it registers again.
+   * @param isPause - whether the agent only stands still, so that a heartbeat ends the wait
    * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, and what a transaction throws
    * @internal
    */
-  async announceRestart(credentials: NodeCredentials): Promise<RestartGrant> {
+  async announceRestart(credentials: NodeCredentials, isPause = false): Promise<RestartGrant> {
     this.#requireLeader();
     const { state, clock } = this.#deps;
     const snapshot = state.snapshot();
     const node = ownNode(snapshot, credentials);
     const { id } = node;
     if (isGone(node)) return { waitMs: 0, index: snapshot.index };
-    if (this.#restarts.begin(id)) this.#arm(id, this.#longestSilenceMs());
+    const notice = isPause ? PAUSE_NOTICE : RESTART_NOTICE;
+    if (this.#restarts.begin(id, notice)) this.#arm(id, this.#longestSilenceMs());
     await state.transact((tx) => {
       const before = tx.get(NODES, id);
       if (before === undefined || isGone(before)) return this.#restarts.end(id);
       const statusDescription = this.#restarts.describe(id, isUnheard(before) ? '' : before.statusDescription);
-      if (hasRestartNotice(before) || !hasRestartNotice({ ...before, statusDescription })) return;
-      putNode({ ...before, statusDescription }, cluster(RESTART_NOTICE), { tx, nowMs: clock.now() });
+      if (restartNoticeOf(before) === notice || restartNoticeOf({ ...before, statusDescription }) !== notice) return;
+      putNode({ ...before, statusDescription }, cluster(notice), { tx, nowMs: clock.now() });
     });
     return { waitMs: this.#restarts.leftMs(id), index: snapshot.index };
   }
@@ -357,8 +360,9 @@ export class NodeRegistry implements Startable {
       if (turns.isOver) await turns.next();
       if (term !== this.#term) return;
       if (status === 'down' || this.#timers.has(id)) continue;
-      const isRestarting = hasRestartNotice(node) && !isGone(node);
-      if (isRestarting) this.#restarts.begin(id, Math.max(ttlMs, RESTART_WAIT_MS));
+      const notice = restartNoticeOf(node);
+      const isRestarting = notice !== undefined && !isGone(node);
+      if (isRestarting) this.#restarts.begin(id, notice, Math.max(ttlMs, RESTART_WAIT_MS));
       this.#arm(id, isRestarting ? this.#longestSilenceMs() : ttlMs);
       if (!isRestarting) this.#unheard.add(id);
     }
@@ -451,7 +455,8 @@ export class NodeRegistry implements Startable {
         const before = tx.get(NODES, nodeId);
         // A heartbeat may have arrived while this transaction was waiting.
         if (before?.status !== 'ready' || this.#timers.get(nodeId) !== timer) return;
-        this.#setStatus(tx, before, { status: 'initializing', message: 'Waiting for the agent to restart' });
+        const message = `Waiting for the agent to ${restartNoticeOf(before) === PAUSE_NOTICE ? 'finish its heap snapshot' : 'restart'}`;
+        this.#setStatus(tx, before, { status: 'initializing', message });
       });
     } catch (error) {
       logger.warn('failed to mark node as initializing', { node_id: nodeId, error: errorMessage(error) });

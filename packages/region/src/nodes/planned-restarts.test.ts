@@ -80,3 +80,17 @@ test('a node can ask only for itself', async () => {
   await expect(region.nodes.announceRestart(other)).rejects.toMatchObject({ code: 'NODE_SECRET_MISMATCH' });
   expect(() => region.nodes.findRestartLosses(other, 0)).toThrow('does not match');
 });
+
+test('a pause is named as such, also by a new leader, and its first heartbeat ends the wait', async () => {
+  const before = region.live();
+  await region.nodes.announceRestart(N1, true);
+  reelect();
+  await region.settle(45_000);
+  const statusDescription = 'Its agent pauses for a heap snapshot';
+  expect(region.node('n1')).toMatchObject({ status: 'initializing', statusDescription });
+  await region.beat('n1');
+  expect(region.node('n1')).toMatchObject({ status: 'ready', statusDescription: '' });
+  expect(region.live()).toEqual(before);
+  await region.settle(35_000);
+  expect(region.node('n1')?.status).toBe('down');
+});

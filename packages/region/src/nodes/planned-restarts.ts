@@ -8,6 +8,11 @@ import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 export const RESTART_WAIT_MS = 300_000;
 /** An agent that still sends heartbeats this long after the announcement is not being stopped. */
 const STOP_MS = 60_000;
+/** A pause begins at once, so a heartbeat that comes this long after its announcement shows that it is over. */
+const PAUSE_START_MS = 10_000;
+export const PAUSE_NOTICE = 'Its agent pauses for a heap snapshot';
+
+const isNotice = (part: string): boolean => part === RESTART_NOTICE || part === PAUSE_NOTICE;
 
 /** Times are monotonic milliseconds. */
 interface Wait {
@@ -15,9 +20,10 @@ interface Wait {
   readonly untilMs: number;
   /** Whether a heartbeat has come since it began. */
   readonly isHeard: boolean;
+  readonly notice: string;
 }
 
-/** The nodes whose agents are restarting, and for which this leader waits longer than for a heartbeat. */
+/** The nodes whose agents restart or pause, and for which this leader waits longer than for a heartbeat. */
 export class PlannedRestarts {
   readonly #clock: Clock;
   readonly #waits = new Map<string, Wait>();
@@ -27,10 +33,14 @@ export class PlannedRestarts {
   }
 
   /** A second wait needs a heartbeat first, so that announcements alone keep no node up. @returns whether one has begun */
-  begin(nodeId: string, waitMs = RESTART_WAIT_MS): boolean {
-    if (this.#waits.get(nodeId)?.isHeard === false) return false;
+  begin(nodeId: string, notice: string, waitMs = RESTART_WAIT_MS): boolean {
+    const wait = this.#waits.get(nodeId);
+    if (wait?.isHeard === false) {
+      this.#waits.set(nodeId, { ...wait, notice });
+      return false;
+    }
     const sinceMs = this.#clock.monotonic();
-    this.#waits.set(nodeId, { sinceMs, untilMs: sinceMs + waitMs, isHeard: false });
+    this.#waits.set(nodeId, { sinceMs, untilMs: sinceMs + waitMs, isHeard: false, notice });
     return true;
   }
 
@@ -38,7 +48,8 @@ export class PlannedRestarts {
   hear(nodeId: string): void {
     const wait = this.#waits.get(nodeId);
     if (wait === undefined) return;
-    if (this.#clock.monotonic() - wait.sinceMs > STOP_MS) this.end(nodeId);
+    const startMs = wait.notice === PAUSE_NOTICE ? PAUSE_START_MS : STOP_MS;
+    if (this.#clock.monotonic() - wait.sinceMs > startMs) this.end(nodeId);
     else this.#waits.set(nodeId, { ...wait, isHeard: true });
   }
 
@@ -58,17 +69,17 @@ export class PlannedRestarts {
   /** Adds the notice to a node's status description, or removes it. */
   describe(nodeId: string, description: string): string {
     const others = withoutRestartNotice(description);
-    return this.leftMs(nodeId) > 0 ? `${others && `${others}; `}${RESTART_NOTICE}` : others;
+    return this.leftMs(nodeId) > 0 ? `${others && `${others}; `}${this.#waits.get(nodeId)?.notice}` : others;
   }
 }
 
-export const hasRestartNotice = ({ statusDescription }: Node): boolean =>
-  statusDescription.split('; ').includes(RESTART_NOTICE);
+export const restartNoticeOf = ({ statusDescription }: Node): string | undefined =>
+  statusDescription.split('; ').find(isNotice);
 
 export const withoutRestartNotice = (description: string): string =>
   description
     .split('; ')
-    .filter((part) => part !== RESTART_NOTICE)
+    .filter((part) => !isNotice(part))
     .join('; ');
 
 /** The jobs whose allocations were stopped or replaced, if the node has missed its heartbeats since the index. */

@@ -39,6 +39,8 @@ export interface RpcStreamCallOptions extends RpcCallOptions {
    * the iteration fails the call. The iterator is closed if the call ends first.
    */
   readonly body?: AsyncIterable<Uint8Array>;
+  /** Asked when a ping times out during the call: for how long the peer may stand still and keep its session. Default: 0. */
+  readonly expectedSilenceMs?: () => number;
 }
 
 /** Makes calls over one session. */
@@ -86,6 +88,7 @@ export class CallSession implements RpcCaller {
   #link: ClientHttp2Session | Standby;
   /** Calls that wait for the link to wake, each with the function that sends it. */
   #waiting: Map<OutgoingCall, () => void> | undefined;
+  readonly #silences = new Map<OutgoingCall, () => number>();
   #open = 0;
   #isExhausted = false;
 
@@ -155,7 +158,7 @@ export class CallSession implements RpcCaller {
   stream<Request, Item>(
     method: RpcStream<Request, Item>,
     request: Request,
-    { timeoutMs, signal, body }: RpcStreamCallOptions = {},
+    { timeoutMs, signal, body, expectedSilenceMs }: RpcStreamCallOptions = {},
   ): AsyncIterableIterator<Item> {
     signal?.throwIfAborted();
     const frame = encodeRequest(method.name, request);
@@ -181,10 +184,12 @@ export class CallSession implements RpcCaller {
         onAnswer: (payload) => queue.push(payload),
         onEnd: (error) => {
           this.#waiting?.delete(call);
+          this.#silences.delete(call);
           queue.close(error);
         },
       },
     );
+    if (expectedSilenceMs !== undefined) this.#silences.set(call, expectedSilenceMs);
     call.start(takesBody ? (body ?? NO_BODY) : undefined);
     this.#send(call, method, frame, timeoutMs);
     return queue;
@@ -209,7 +214,10 @@ export class CallSession implements RpcCaller {
     // Callers are notified by their own streams, which all fail with the session.
     session.on('error', () => undefined);
     session.once('close', () => this.#handleClosed());
-    keepAlive(session, this.#options.limits, this.#deps.clock, { onLost: () => this.#handleLost() });
+    keepAlive(session, this.#options.limits, this.#deps.clock, {
+      onLost: () => this.#handleLost(),
+      expectedSilenceMs: () => [...this.#silences.values()].reduce((most, ask) => Math.max(most, ask()), 0),
+    });
     return session;
   }
 

@@ -33,3 +33,14 @@ test('the window for requests follows the shortest round trip', async () => {
   await clock.advance(3 * DEFAULT_SESSION_OPTIONS.keepAliveIntervalMs);
   expect(windows).toEqual([3_750_000, 2_500_000, 256 * 1024]);
 });
+
+test('a peer that is expected to stand still gets that much longer', async () => {
+  const clock = new StallingClock();
+  const onLost = jest.fn();
+  const silent = { destroyed: false, ping: jest.fn(), once: jest.fn() } as unknown as Http2Session;
+  keepAlive(silent, DEFAULT_SESSION_OPTIONS, clock, { onLost, expectedSilenceMs: () => 60_000 });
+  await clock.advance(DEFAULT_SESSION_OPTIONS.keepAliveIntervalMs + 69_000);
+  expect(onLost).not.toHaveBeenCalled();
+  await clock.advance(1_000);
+  expect(onLost).toHaveBeenCalledTimes(1);
+});

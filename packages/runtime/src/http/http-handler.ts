@@ -16,8 +16,8 @@ export interface HttpHandlerOptions<Request extends IncomingMessage = IncomingMe
 }
 
 /** An authorized GET request. */
-export interface HttpExchange {
-  readonly request: IncomingMessage;
+export interface HttpExchange<Request extends IncomingMessage = IncomingMessage> {
+  readonly request: Request;
   readonly response: ServerResponse;
   /** Below the mount point in Express, otherwise the whole path. Not decoded. */
   readonly path: string;
@@ -36,9 +36,9 @@ export class HttpRefusal extends Error {
   }
 }
 
-interface HttpHandlerDeps {
+interface HttpHandlerDeps<Request extends IncomingMessage> {
   /** Writes the response, or throws an {@link HttpRefusal}. Other errors are logged and answered with 500. */
-  readonly serve: (exchange: HttpExchange) => Promise<void>;
+  readonly serve: (exchange: HttpExchange<Request>) => Promise<void>;
   readonly logger: Logger;
 }
 
@@ -60,7 +60,7 @@ const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
 /** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */
 export function createHttpHandler<Request extends IncomingMessage>(
   options: HttpHandlerOptions<Request>,
-  { serve, logger }: HttpHandlerDeps,
+  { serve, logger }: HttpHandlerDeps<Request>,
 ): HttpHandler<Request> {
   // A mistake here would leave the handler open to every process of the machine.
   const isValid = ([key, value]: readonly [string, unknown]): boolean =>

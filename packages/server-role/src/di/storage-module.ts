@@ -5,6 +5,7 @@ import {
   RpcCertificates,
   runsMember,
   serverDir,
+  ServerPauseGuard,
   StatusPing,
 } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
@@ -19,6 +20,8 @@ import { ContainerModule } from 'inversify';
 import { LeaderContact } from '../cluster/leader-contact.js';
 import { OutdatedServers } from '../cluster/outdated-servers.js';
 import { LeaderCheck, StorageCheck } from '../cluster/server-checks.js';
+import { serverPauseGuard } from '../cluster/server-pause-guard.js';
+import { ServerPeers } from '../cluster/server-peers.js';
 import { IdentityHold } from '../identity/identity-hold.js';
 import { memberSettings } from '../state/member-settings.js';
 import { StoredMembershipRules } from '../state/membership-rules.js';
@@ -96,6 +99,16 @@ export const storageModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(OutdatedServers);
   bind(HealthCheck).toService(OutdatedServers);
+  provide(
+    bind(ServerPauseGuard),
+    { config: AgentConfig, identity: AgentIdentity, peers: ServerPeers, leadership: Leadership, state: StateStore },
+    ({ config, identity: { region }, peers, leadership, state }) =>
+      serverPauseGuard({
+        leadership,
+        state,
+        countOthers: () => (runsMember(config) ? peers.sharingState(region, leadership).length : undefined),
+      }),
+  );
   provide(bind(StorageCheck), { engine: StateEngine }, ({ engine }) => new StorageCheck(engine));
   bind(HealthCheck).toService(StorageCheck);
   provide(bind(ProgressProbe), { config: AgentConfig, logger: namedLogger('nomad') }, ({ config, logger }) => {

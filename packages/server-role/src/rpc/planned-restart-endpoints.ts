@@ -7,7 +7,7 @@ import { credentials, type OnLeader } from './drain-endpoints.js';
 export const plannedRestartEndpoints = (nodes: NodeRegistry, onLeader: OnLeader): readonly RpcEndpoint[] => [
   rpcEndpoint(
     NodeAnnounceRestart,
-    onLeader(NodeAnnounceRestart, (proof) => nodes.announceRestart(credentials(proof))),
+    onLeader(NodeAnnounceRestart, (request) => nodes.announceRestart(credentials(request), request.isPause)),
   ),
   rpcEndpoint(
     NodeGetRestartLosses,

@@ -1,0 +1,30 @@
+import { harmfulPause, requireSurvival, type PauseGuard } from '@steppe/agent-core/internal';
+import { isClientTerminal } from '@steppe/domain/internal';
+import { jobOfAllocation } from '@steppe/region/internal';
+import type { Leadership, StateStore } from '@steppe/state';
+import { ALLOCATIONS } from '@steppe/state/internal';
+
+export interface ServerPauseGuardDeps {
+  readonly leadership: Pick<Leadership, 'isLeader' | 'peers'>;
+  readonly state: Pick<StateStore, 'engine' | 'snapshot'>;
+  /** The number of other servers that are alive and share the state; `undefined` if etcd's quorum does not need servers. */
+  readonly countOthers: () => number | undefined;
+}
+
+/** Refuses a pause that would cost a server its leadership, the region its quorum, or a node its tasks. */
+export const serverPauseGuard = ({ leadership, state, countOthers }: ServerPauseGuardDeps): PauseGuard => ({
+  prepare(pauseMs: number): void {
+    if (state.engine !== 'etcd') {
+      // The only server holds no lease, and does not count its pause against nodes. They count it against the server.
+      const reader = state.snapshot();
+      for (const allocation of reader.rows(ALLOCATIONS)) {
+        if (!isClientTerminal(allocation)) requireSurvival(allocation, jobOfAllocation(reader, allocation), pauseMs);
+      }
+    } else if (leadership.isLeader) {
+      // Even the smallest heap takes about as long as the lease lasts.
+      throw harmfulPause(pauseMs, 'would lose its leadership; run "steppe operator raft transfer-leadership" first');
+    } else if ((countOthers() ?? Number.POSITIVE_INFINITY) <= leadership.peers().length / 2) {
+      throw harmfulPause(pauseMs, 'the other servers have no quorum without it; start or add a server first');
+    }
+  },
+});
