@@ -151,7 +151,10 @@ await build({
   ...alone,
 });
 // Sharing chunks with these would split those that an agent loads at its start.
-const rare = ['profile-converter', 'log-writer', 'stall-reporter'].map((name) => [name, `@steppe/agent-core/programs/${name}`]);
+const rare = ['profile-converter', 'log-writer', 'stall-reporter'].map((name) => [
+  name,
+  `@steppe/agent-core/programs/${name}`,
+]);
 await build({ entryPoints: Object.fromEntries(rare), ...alone, ...compact, banner });
 // The name server is smaller without shared chunks too, and programs that embed an agent copy this one file.
 await build({ entryPoints: { 'name-server': '@steppe/dns/programs/name-server' }, ...alone, ...compact, banner });

@@ -6,7 +6,10 @@ import type { Express } from 'express';
 import type * as core from '../index.js';
 import type { LocalMember as LocalMemberType } from '../lifecycle/local-member.js';
 import type { PauseGuard } from '../lifecycle/pause-guard.js';
-import type { StalledAgents as StalledAgentsType, TokenSubstitution as TokenSubstitutionType } from '../relay/api-relay.js';
+import type {
+  StalledAgents as StalledAgentsType,
+  TokenSubstitution as TokenSubstitutionType,
+} from '../relay/api-relay.js';
 
 /** The identity of this agent. */
 export type AgentIdentity = core.AgentIdentity;

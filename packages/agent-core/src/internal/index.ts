@@ -10,7 +10,13 @@ export { ClosedPorts } from '../closed-ports/closed-ports.js';
 export { RevocationCheck } from '../di/closed-ports-module.js';
 export { AgentClock } from '../clock/agent-clock.js';
 export { combineModules } from '../di/combine-modules.js';
-export { ClientCertificateCheck, LocalMember, RequestAdmission, StalledAgents, TokenSubstitution } from '../di/tokens.js';
+export {
+  ClientCertificateCheck,
+  LocalMember,
+  RequestAdmission,
+  StalledAgents,
+  TokenSubstitution,
+} from '../di/tokens.js';
 export { AgentReportStall, STALL_REPORT_INTERVAL_MS } from '../stalls/stall-report.js';
 export type { StallReport } from '../stalls/stall-report.js';
 export { asksForStack, stackReply } from '../stalls/stack-reply.js';

@@ -32,7 +32,10 @@ export const earlierStall = ({ config, watch, logger }: EarlierStallDeps): Start
       rmSync(file);
       watch.addEarlier(decodeJson(STUCK_THREAD, text));
     } catch (error) {
-      logger.warn('the previous process was stalled, but its stack is unreadable', { file, error: errorMessage(error) });
+      logger.warn('the previous process was stalled, but its stack is unreadable', {
+        file,
+        error: errorMessage(error),
+      });
     }
   },
   stop: async () => undefined,

@@ -30,7 +30,9 @@ export async function stackReply(
   const format = parseProfileFormat(query.get('format') || 'pprof');
   const isText = parseProfileInteger(query.get('debug')) > 0 || format === 'cpuprofile';
   const text = `${title}\n# ${comment}\n${textRecords(profile.samples, () => values.toReversed().join(' '))}`;
-  const result = isText ? ({ bytes: Buffer.from(text), contentKind: 'text' } as const) : await formatProfile(profile, format, kind);
+  const result = isText
+    ? ({ bytes: Buffer.from(text), contentKind: 'text' } as const)
+    : await formatProfile(profile, format, kind);
   // The names come from a node, which must not run scripts in the origin of this server.
   return bytes(result.bytes, { ...profileHeaders(result), 'Content-Security-Policy': 'sandbox allow-scripts' });
 }

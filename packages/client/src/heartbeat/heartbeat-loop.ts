@@ -295,10 +295,11 @@ export class HeartbeatLoop {
     }
     logger.warn(wasRegistered ? 'heartbeat failed' : 'node registration failed', {
       error: errorMessage(error),
-      ...(stallCause() ?? (isUnreached(error) && {
-        advice:
-          'check that a server runs at this address, which is from client.servers or from advertise.rpc of a server, and that no firewall blocks it',
-      })),
+      ...(stallCause() ??
+        (isUnreached(error) && {
+          advice:
+            'check that a server runs at this address, which is from client.servers or from advertise.rpc of a server, and that no firewall blocks it',
+        })),
       retry_ms: Math.round(delayMs),
     });
     return delayMs;

@@ -182,8 +182,9 @@ export class NodeSession {
     this.#lifetime = lifetime;
     this.#progress.start();
     return Promise.all([
-      BackgroundWork.loop('send heartbeats', this.#heartbeats.run(registration, lifetime))
-        .then(() => Promise.all([this.#signedIdentity.flush(), discovery.remembered.settled()])),
+      BackgroundWork.loop('send heartbeats', this.#heartbeats.run(registration, lifetime)).then(() =>
+        Promise.all([this.#signedIdentity.flush(), discovery.remembered.settled()]),
+      ),
       // After the heartbeat loop, which would otherwise overwrite an immediate update with `registration`.
       localNode.watchFingerprints(onChange, lifetime),
       localNode.watchDrivers(onChange, lifetime),

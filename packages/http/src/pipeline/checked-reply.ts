@@ -44,7 +44,9 @@ export function whileAllowed(reply: Reply, request: ApiRequest<never>, call: Api
       // The scope needs no release, because the request's signal aborts when the request ends.
       run: (sink, { signal }) => {
         const running = reply.run(sink, { signal: new AbortScope({ signals: [signal, request.signal] }).signal });
-        return new BackgroundWork('request', `${call.method} ${request.contract?.path ?? ''}`, 'streaming').until(running);
+        return new BackgroundWork('request', `${call.method} ${request.contract?.path ?? ''}`, 'streaming').until(
+          running,
+        );
       },
     };
   }

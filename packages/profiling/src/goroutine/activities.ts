@@ -85,13 +85,22 @@ function* listTasks(tasks: TaskRegistry): Steps<Activity[]> {
   for (const task of tasks.list()) {
     const { name, state, ageMs, origin } = task as Partial<ListedTask> & typeof task;
     yield* loadInSteps(origin?.calls.map(({ url }) => url) ?? []);
-    activities.push({ kind: 'task', state, count: 1, ageMs, stack: [named(name), ...task.site], labels: { task: name } });
+    activities.push({
+      kind: 'task',
+      state,
+      count: 1,
+      ageMs,
+      stack: [named(name), ...task.site],
+      labels: { task: name },
+    });
   }
   return activities;
 }
 
 const unlistedTasks = (count: number): Activity[] =>
-  count === 0 ? [] : [{ kind: 'task', state: 'unlisted', count, stack: [named('tasks above the limit of the registry')] }];
+  count === 0
+    ? []
+    : [{ kind: 'task', state: 'unlisted', count, stack: [named('tasks above the limit of the registry')] }];
 
 /** The samples of resources that one stack has created. */
 interface Place extends Pick<Activity, 'state' | 'stack' | 'labels'> {

@@ -55,7 +55,10 @@ export class GoroutineProfile implements ProfileContribution {
       this.#next = undefined;
       return runInSlices(listActivities(await readWorkerStacks(this.#deps.clock), this.#deps));
     });
-    this.#running = next.then(() => undefined, () => undefined);
+    this.#running = next.then(
+      () => undefined,
+      () => undefined,
+    );
     return (this.#next = next);
   }
 }

@@ -12,7 +12,7 @@ const TIMER_GROUPS = 61;
 const REPEAT = Symbol('repeat');
 
 /** The fields of Node.js's timers that are used here. If they change, timers are listed without their origin. */
-interface Timer extends NodeJS.Timeout {
+interface Timer extends Pick<NodeJS.Timeout, 'hasRef'> {
   readonly _idleTimeout: number;
   readonly _destroyed: boolean;
   readonly _onTimeout: { readonly name: unknown } | null;
@@ -30,7 +30,13 @@ export function trackOrigins(): void {
   if (holder[SAMPLER] !== undefined) return;
   const sampler = (holder[SAMPLER] = new ResourceSampler());
   sampleTimers(sampler);
-  sampleCalls(sampler, -1, Socket.prototype, 'connect', socketKind('connection', 'TCPSocketWrap', ({ destroyed }) => !destroyed));
+  sampleCalls(
+    sampler,
+    -1,
+    Socket.prototype,
+    'connect',
+    socketKind('connection', 'TCPSocketWrap', ({ destroyed }) => !destroyed),
+  );
   // These two methods may first look up a host name, so their results are known only from later events.
   const opened = new WeakMap<object, boolean>();
   const isOpen = (resource: Server | UdpSocket): boolean => opened.get(resource) !== false;
@@ -81,8 +87,8 @@ function sampleCalls<T extends object>(
   group: number,
   prototype: T,
   method: keyof T & string,
-  kind: ResourceKind<T>,
-  follow?: (resource: T) => void,
+  kind: ResourceKind<NoInfer<T>>,
+  follow?: (resource: NoInfer<T>) => void,
 ): void {
   const original = prototype[method] as (...args: unknown[]) => unknown;
   function sampled(this: T, ...args: unknown[]): unknown {
@@ -94,7 +100,11 @@ function sampleCalls<T extends object>(
   Reflect.set(prototype, method, sampled);
 }
 
-const socketKind = <T extends object>(state: string, type: string, isOpen: (socket: T) => boolean): ResourceKind<T> => ({
+const socketKind = <T extends object>(
+  state: string,
+  type: string,
+  isOpen: (socket: T) => boolean,
+): ResourceKind<T> => ({
   state,
   frames: 24,
   isOpen,

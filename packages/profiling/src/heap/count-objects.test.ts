@@ -12,9 +12,12 @@ function countFrom(sizes: readonly number[], samples: number): number {
   return countObjects(weights, total, HEAP_INTERVAL_BYTES);
 }
 
-test.each([16, 24, 32, 40, 48, 56, 64, 72, 80, 96, 8_000_000])('one sample of %i bytes gives the right count', (size) => {
-  expect(countFrom([size], 1)).toBe(objectsOf(size, 1));
-});
+test.each([16, 24, 32, 40, 48, 56, 64, 72, 80, 96, 8_000_000])(
+  'one sample of %i bytes gives the right count',
+  (size) => {
+    expect(countFrom([size], 1)).toBe(objectsOf(size, 1));
+  },
+);
 
 test.each([[[88]], [[1_016]], [[8_016]], [[100_016]], [[24, 40, 88, 1_016]]])(
   'the total tells sizes with the same weight apart: %j',

@@ -91,7 +91,10 @@ export class ProfileHistory implements Startable {
       ...empty,
       timeMs: pieces[0]?.timeMs ?? now,
       durationMs: pieces.reduce((sum, { durationMs }) => sum + durationMs, 0),
-      comments: [`sampled continuously, one sample per ${this.#intervalMs} ms and thread`, ...cpuComments(samples, missed)],
+      comments: [
+        `sampled continuously, one sample per ${this.#intervalMs} ms and thread`,
+        ...cpuComments(samples, missed),
+      ],
       samples,
     };
   }

@@ -32,7 +32,8 @@ type Wrap = (original: object, announce: ((stack: string) => void) | undefined, 
  */
 export function wrapBlockingCalls({ length, text }: AnnouncedCall): () => void {
   const wrap = runInThisContext(WRAP, { filename: '' }) as Wrap;
-  const announce = (stack: string): void => void Atomics.store(length, 0, new TextEncoder().encodeInto(stack, text).written);
+  const announce = (stack: string): void =>
+    void Atomics.store(length, 0, new TextEncoder().encodeInto(stack, text).written);
   const leave = (): void => void Atomics.store(length, 0, 0);
   const restorers = Object.entries({ ...ANNOUNCED, ...FREQUENT }).flatMap(([id, names]) => {
     const exports = createRequire(process.execPath)(`node:${id}`) as Record<string, object>;

@@ -159,7 +159,8 @@ export class StallWatch implements Startable, Contentions {
     this.#timer = this.#clock.setTicker(waitMs, () => this.#beat());
     if (activeMs >= this.#thresholdMs) this.#measured(activeMs, this.#ask(beat));
     // A process that is suspended while it waits for input counts that time as idle.
-    else if (gapMs - quietMs >= Math.max(WARN_MS, this.#thresholdMs)) this.#measured(gapMs, { ...UNSEEN, frozenMs: gapMs });
+    else if (gapMs - quietMs >= Math.max(WARN_MS, this.#thresholdMs))
+      this.#measured(gapMs, { ...UNSEEN, frozenMs: gapMs });
     else if (gapMs >= STUCK_MS) void this.#ask(beat);
   }
 
@@ -190,12 +191,21 @@ export class StallWatch implements Startable, Contentions {
     // Stacks are timed from the last beat, which may have been before the stall.
     const scale = ranMs / (stacks.at(-1)?.atMs ?? 1);
     for (const [i, { atMs, frames }] of stacks.entries()) {
-      add(frames.map((frame) => positions.frameOf(frame)), (atMs - (stacks[i - 1]?.atMs ?? 0)) * scale);
+      add(
+        frames.map((frame) => positions.frameOf(frame)),
+        (atMs - (stacks[i - 1]?.atMs ?? 0)) * scale,
+      );
     }
     if (frozenMs > 0) add([noteFrame(SUSPENDED)], durationMs - ranMs);
     else if (stacks.length === 0) add([noteFrame('(stack not recorded)')], durationMs);
     const sorted = parts.samples().toSorted((a, b) => (b.values[0] ?? 0) - (a.values[0] ?? 0));
-    for (const [i, { stack, values: [ms = 0] }] of sorted.entries()) {
+    for (const [
+      i,
+      {
+        stack,
+        values: [ms = 0],
+      },
+    ] of sorted.entries()) {
       this.#totals.add({ stack, values: [i === 0 ? 1 : 0, Math.round(ms * 1e6)], labels: { thread: OWN_THREAD } });
     }
     const isSuspended = ranMs < durationMs / 2;

@@ -17,7 +17,11 @@ beforeAll(async () => {
 
 test.each(SEEDS)('no mix of stalls, captures and threads freezes or aborts a program: seed %d', (seed) => {
   const options = { encoding: 'utf8', timeout: LIMIT_MS, killSignal: 'SIGKILL' } as const;
-  const { status, signal, stdout, stderr } = spawnSync(NODE, ['--expose-gc', program, `${seed}`, `${SECONDS}`], options);
+  const { status, signal, stdout, stderr } = spawnSync(
+    NODE,
+    ['--expose-gc', program, `${seed}`, `${SECONDS}`],
+    options,
+  );
   const failure = status === 0 ? '' : `${signal ?? status} after ${stdout.split('\n').slice(-20).join(' ')}\n${stderr}`;
   expect(failure).toBe('');
   expect(stdout).not.toBe('');

@@ -16,7 +16,10 @@ export async function runEsbuild(source: string, target: string, options: readon
 export async function bundleProgram(name: string, directory: string): Promise<string> {
   const bundle = join(directory, `${name}.mjs`);
   const options = ['--bundle', '--format=esm', '--platform=node', '--sourcemap', '--conditions=@steppe/source'];
-  await runEsbuild(fileURLToPath(new URL(`${name}.ts`, import.meta.url)), bundle, [...options, `--banner:js=${BANNER}`]);
+  await runEsbuild(fileURLToPath(new URL(`${name}.ts`, import.meta.url)), bundle, [
+    ...options,
+    `--banner:js=${BANNER}`,
+  ]);
   return bundle;
 }
 

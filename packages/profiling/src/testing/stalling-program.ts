@@ -33,4 +33,4 @@ await once(new Worker('setTimeout(() => {}, 800)', { eval: true }), 'online');
 await STALLS[kind]?.();
 const block = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
 await profiler.close();
-process.stdout.write(JSON.stringify({ block, records: logger.records }));
+process.stdout.write(JSON.stringify({ block, records: logger.lines }));

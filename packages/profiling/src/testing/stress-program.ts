@@ -35,7 +35,11 @@ const STALLS: Readonly<Record<string, (ms: number) => unknown>> = {
   hash: (ms) => pbkdf2Sync('a', 'b', 1 + ms * 1_000, 32, 'sha512'),
   garbage: (ms) => repeatFor(ms, () => JSON.parse(JSON.stringify(Array.from({ length: 20_000 }, (_, n) => ({ n }))))),
   collect: () => globalThis.gc?.(),
-  overflow: (ms) => repeatFor(ms, ignoring(() => recurse(0))),
+  overflow: (ms) =>
+    repeatFor(
+      ms,
+      ignoring(() => recurse(0)),
+    ),
   terminated: (ms) => ignoring(() => runInThisContext('for (;;);', { timeout: 1 + ms }))(),
   suspend: (ms) => spawnSync('sh', ['-c', `kill -STOP $PPID; sleep ${ms / 1_000}; kill -CONT $PPID`]),
 };
@@ -53,7 +57,10 @@ const startThread = (): Worker =>
     () => new Worker(`setTimeout(() => {}, ${below(200)})`, { eval: true }),
     () => new Worker(`setTimeout(() => process.exit(), ${below(200)})`, { eval: true }),
     () => new Worker('for (;;);', { eval: true }),
-    () => (isMainThread ? new Worker(new URL(import.meta.url), { workerData: [below(1e6), 0.5] }) : new Worker('', { eval: true })),
+    () =>
+      isMainThread
+        ? new Worker(new URL(import.meta.url), { workerData: [below(1e6), 0.5] })
+        : new Worker('', { eval: true }),
   ])();
 
 const BACKGROUND: Readonly<Record<string, () => Promise<unknown>>> = {

@@ -29,10 +29,7 @@ else {
     profiler.trace({ seconds: 1 }),
   ]);
   // This ends only if the watch samples this thread.
-  const watch = new StallWatch(
-    { stallThresholdMs: 20 },
-    { logger: silentLogger, positions: new SourcePositions() },
-  );
+  const watch = new StallWatch({ stallThresholdMs: 20 }, { logger: silentLogger, positions: new SourcePositions() });
   await watch.start();
   for (let rounds = 4; !JSON.stringify(await watch.samples()).includes('"work"'); rounds += 4) {
     for (let n = 0; n < rounds; n += 1) work();

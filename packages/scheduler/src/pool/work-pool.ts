@@ -133,7 +133,10 @@ class WorkPoolImpl<Payload, Result> implements WorkPool<Payload, Result> {
       run: async () => {
         // A new worker must not call a handler from within `resize`.
         await Promise.resolve();
-        await BackgroundWork.loop('worker of a work pool', loop.run(() => this.#step(worker)));
+        await BackgroundWork.loop(
+          'worker of a work pool',
+          loop.run(() => this.#step(worker)),
+        );
         // Another worker may have waited for this one's item to end.
         this.#wakeOne();
       },

@@ -125,7 +125,10 @@ export class SchedulerWorker {
   /** Runs until stopped. Never rejects. */
   async run(): Promise<void> {
     this.#workload = 'Running';
-    await BackgroundWork.loop('scheduler worker', this.#loop.run(() => this.#runOnce()));
+    await BackgroundWork.loop(
+      'scheduler worker',
+      this.#loop.run(() => this.#runOnce()),
+    );
     await Promise.all(this.#unfinished);
   }
 

@@ -10,7 +10,9 @@ function prepare(isLeader: boolean, servers: number, others: number | undefined)
 }
 
 test('a leader that holds a lease must not pause', () => {
-  expect(() => prepare(true, 3, 2)).toThrow('would lose its leadership; run "steppe operator raft transfer-leadership"');
+  expect(() => prepare(true, 3, 2)).toThrow(
+    'would lose its leadership; run "steppe operator raft transfer-leadership"',
+  );
 });
 
 test('a follower may pause if the others keep the quorum', () => {

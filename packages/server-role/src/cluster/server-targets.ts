@@ -58,8 +58,7 @@ export class ServerTargets implements TargetResolver {
   fullName({ nodeId, serverId }: AgentName): AgentName {
     const { identity, nodes } = this.#deps;
     if (nodeId !== '') return { nodeId: namedNodeId(nodes(), nodeId), serverId };
-    const isKnown = (name: string): boolean =>
-      name === memberName(identity) || this.#addressOf(name) !== undefined;
+    const isKnown = (name: string): boolean => name === memberName(identity) || this.#addressOf(name) !== undefined;
     const full = `${serverId}.${identity.region}`;
     return { nodeId, serverId: serverId !== 'leader' && !isKnown(serverId) && isKnown(full) ? full : serverId };
   }

@@ -80,7 +80,8 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
   /** @throws PERMISSION_DENIED unless the report has the secret of its node */
   receive({ node, stalledMs, stack, isDebugEnabled }: StallReport, peer: RpcIdentity): null {
     const { nodeKey, isAclEnabled, clock } = this.#deps;
-    if (node !== null && nodeKey(node.nodeId) !== nodeKeyOf(new Secret(node.secretId))) throw apiError('PERMISSION_DENIED');
+    if (node !== null && nodeKey(node.nodeId) !== nodeKeyOf(new Secret(node.secretId)))
+      throw apiError('PERMISSION_DENIED');
     const agents = [node?.nodeId, peer.role === 'server' ? this.#addressOf(peer.id) : undefined];
     const stall = { stalledMs, stack: isAclEnabled || isDebugEnabled ? stack : [], reportedAtMs: clock.monotonic() };
     for (const agent of agents) {
@@ -135,6 +136,7 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
   #addressOf(id: string): string | undefined {
     const { membership, region } = this.#deps;
     const servers = membership.members().map((member) => parseServerMember(member));
-    return servers.find((server) => server?.region === region && [server.id, server.member.name].includes(id))?.peerAddress;
+    return servers.find((server) => server?.region === region && [server.id, server.member.name].includes(id))
+      ?.peerAddress;
   }
 }

@@ -337,7 +337,10 @@ export class EtcdLeadership implements Leadership, Startable {
     if (this.#fence === undefined) return;
     this.#fence = undefined;
     this.#deps.metrics.incrCounter(STATE_METRICS.leaderLost);
-    this.#deps.logger[this.#stopping.signal.aborted ? 'info' : 'warn']('cluster leadership lost', { reason, ...stallCause() });
+    this.#deps.logger[this.#stopping.signal.aborted ? 'info' : 'warn']('cluster leadership lost', {
+      reason,
+      ...stallCause(),
+    });
     this.#tell();
   }
 

@@ -124,7 +124,8 @@ export class ServerLease {
       this.#armExpiry();
       this.#deps.onRenewed();
     } catch (error) {
-      if (this.#current === lease) logger.warn('failed to renew the lease', { error: errorMessage(error), ...stallCause() });
+      if (this.#current === lease)
+        logger.warn('failed to renew the lease', { error: errorMessage(error), ...stallCause() });
     }
   }
 

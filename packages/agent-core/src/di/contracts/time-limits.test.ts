@@ -17,7 +17,11 @@ const never = (): Promise<never> => new Promise(() => undefined);
 function limit(point: string, contribution: object) {
   const clock = new SimClock();
   const warn = jest.fn<Logger['warn']>();
-  const calls = new CallWatch(() => ({ clock, positions: new SourcePositions(), logger: viewOf(silentLogger, new Map([['warn', warn]])) }));
+  const calls = new CallWatch(() => ({
+    clock,
+    positions: new SourcePositions(),
+    logger: viewOf(silentLogger, new Map([['warn', warn]])),
+  }));
   const view = withTimeLimits(
     Symbol.for(`@steppe/${point}`),
     contribution,

@@ -31,7 +31,10 @@ function createLimiters(): ReadonlyMap<unknown, Limiter> {
     [Symbol.for('@steppe/client/TaskDriver'), taskDriver()],
     [Symbol.for('@steppe/client/AllocationHook'), allocationHook()],
     // The lifecycle limits `stop`, and a `start` that ignores its signal.
-    [Symbol.for('@steppe/runtime/Startable'), members({ start: limited(() => ({})), stop: limited(([options]) => ({ deadline: signalOf(options) })) })],
+    [
+      Symbol.for('@steppe/runtime/Startable'),
+      members({ start: limited(() => ({})), stop: limited(([options]) => ({ deadline: signalOf(options) })) }),
+    ],
     [Symbol.for('@steppe/agent/Reloadable'), members({ check: bounded, reload: bounded })],
   ]);
 }
@@ -145,7 +148,8 @@ const limited =
   (method, scope) =>
   (...args: unknown[]): Promise<unknown> => {
     const inner = { ...scope, path: `${scope.path}.` };
-    const answer = (): Promise<unknown> => Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
+    const answer = (): Promise<unknown> =>
+      Promise.resolve((method as Method)(...args)).then((value) => result(value, inner));
     return scope.calls.watch(`${scope.subject}: ${scope.path}`, answer, limitOf(args));
   };
 

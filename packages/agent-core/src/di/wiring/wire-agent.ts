@@ -27,7 +27,11 @@ export interface ModuleEntry {
  */
 export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
   const container = new Container({ defaultScope: 'Singleton' });
-  const calls = new CallWatch(() => ({ clock: container.get(Clock), positions: container.get(SourcePositions, { optional: true }) ?? new DefaultPositions(), logger: container.get(Logger).named('agent') }));
+  const calls = new CallWatch(() => ({
+    clock: container.get(Clock),
+    positions: container.get(SourcePositions, { optional: true }) ?? new DefaultPositions(),
+    logger: container.get(Logger).named('agent'),
+  }));
   const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });
   const loader = new ModuleLoader(container, services);
   const diagnosis = new Diagnosis(loader, () => missingRole(container));
