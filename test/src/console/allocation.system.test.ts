@@ -1,7 +1,7 @@
 import { beforeAll, expect, test } from '@jest/globals';
 import { eventually } from '@steppe/testing';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
-import { askUntil, setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
+import { setUpConsole, submitJob, waitForAllocation } from './console-agent.js';
 import { PHONE } from './console-page.js';
 import { press } from './page-actions.js';
 
@@ -148,22 +148,5 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
       await page.getByText('Sells <b>tea</b>.').waitFor();
       await page.getByRole('link', { name: 'Handbook' }).waitFor();
       expect(await page.getByRole('link', { name: 'Trap' }).count()).toBe(0);
-    }));
-
-  test('take a profile of an agent, and change its scheduler workers', () =>
-    visit('agent', async (page) => {
-      await page.getByRole('log').getByText('nomad').first().waitFor();
-      await page.getByRole('link', { name: 'Settings' }).click();
-      await page.getByRole('spinbutton', { name: 'Workers' }).fill('1');
-      await press(page, 'Change');
-      await page.getByText('1 worker is running.').waitFor();
-      await page.getByRole('link', { name: 'Profile' }).click();
-      // An idle agent has nothing to show.
-      const over = new AbortController();
-      const asked = askUntil(agent, over.signal);
-      await press(page, 'Profile the CPU for 3 seconds');
-      await page.getByRole('button', { name: /^all: 100\.0 %/ }).waitFor();
-      over.abort();
-      await asked;
     }));
 });

@@ -3,7 +3,8 @@ import { FlameGraph } from '../../parts/flame-graph.js';
 import { ownAmounts, type Frame } from '../../parts/frames.js';
 import { sentence } from '../../parts/sentence.js';
 
-const MAX_FUNCTIONS = 6;
+/** Five rows of a heap profile are parts of the process, not functions. */
+const MAX_FUNCTIONS = 10;
 
 export interface Capture {
   readonly profile: Frame;
@@ -47,7 +48,7 @@ export function ProfileView({ title, measure, format, latest: { profile, comment
             keyOf={([name]) => name}
             columns={[
               { name: 'Function', show: ([name]) => <code class="profile-function">{name}</code> },
-              { name: 'Own share', isNumber: true, show: ([, amount]) => format(amount) },
+              { name: 'Itself', isNumber: true, show: ([, amount]) => format(amount) },
               ...(earlier === undefined
                 ? []
                 : [
