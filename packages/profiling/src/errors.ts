@@ -10,7 +10,7 @@ export type ProfilingErrorDetail =
   | { readonly code: 'TRACE_RUNNING' }
   /** A timed `allocs` profile of this process is already running. */
   | { readonly code: 'ALLOCS_PROFILE_RUNNING' }
-  /** A heap snapshot of this process is being taken. */
+  /** A heap snapshot of this process is being taken or read. */
   | { readonly code: 'HEAP_SNAPSHOT_RUNNING' }
   /** The process lacks the memory or the disk space for a heap snapshot. */
   | { readonly code: 'HEAP_SNAPSHOT_REFUSED' }

@@ -34,6 +34,7 @@ describe('permissions with ACLs on', () => {
     ['GET', '/v1/agent/host', undefined, { '': 403, unrelated: 403, 'agent-read': 200, root: 200 }],
     ['GET', '/v1/agent/monitor/export?on_disk=true', undefined, { '': 403, unrelated: 403, 'agent-read': 400 }],
     ['GET', '/v1/agent/pprof/cmdline', undefined, { '': 403, 'agent-read': 403, 'agent-write': 200, root: 200 }],
+    ['GET', '/v1/agent/pprof/heapsnapshot', undefined, { '': 403, 'agent-write': 403, root: 200 }],
     ['GET', '/v1/agent/schedulers', undefined, { '': 403, 'node-write': 403, 'agent-read': 200, root: 200 }],
     ['GET', '/v1/agent/schedulers/config', undefined, { '': 403, 'node-write': 403, 'agent-read': 200, root: 200 }],
     [

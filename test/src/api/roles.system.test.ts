@@ -201,7 +201,7 @@ describe('the enable_debug setting', () => {
     ['allows debugging', true, 200],
   ])('%s: enable_debug %s gives %i while ACLs are off', async (_, enableDebug, status) => {
     const agent = await started(startServerAgent({ settings: { enableDebug } }));
-    for (const path of ['/v1/agent/host', '/v1/agent/pprof/cmdline']) {
+    for (const path of ['/v1/agent/host', '/v1/agent/pprof/cmdline', '/v1/agent/pprof/heapsnapshot']) {
       const reply = await agent.request(path);
       expect(reply.status).toBe(status);
       if (status === 403) expect(reply.text).toBe('Permission denied');

@@ -1,6 +1,7 @@
 import { nodeHost, type Agent, type AgentHost } from '@steppe/agent';
 import { HttpRouteContribution } from '@steppe/agent/di';
 import type { AgentConfig } from '@steppe/config';
+import { DefaultProfiler, Profiler } from '@steppe/profiling/di';
 import { silentLogger, type MetricsReader } from '@steppe/runtime';
 import { Clock, DefaultMetrics, Logger } from '@steppe/runtime/di';
 import { createServerAgent } from '@steppe/server';
@@ -8,6 +9,7 @@ import { StateStore } from '@steppe/state/di';
 import { deferCleanup, killProcessTrees } from '@steppe/testing';
 import { createWorkerAgent } from '@steppe/worker';
 import { ContainerModule } from 'inversify';
+import { Readable } from 'node:stream';
 import type { App } from './programs.js';
 
 interface EmbeddingOptions {
@@ -40,6 +42,13 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   const time = new ContainerModule(({ rebind }) => {
     if (clock !== undefined) rebind(Clock).toConstantValue(clock);
   });
+  // A real snapshot would be one of Jest's heap, and tests that call every route would take minutes.
+  const snapshots = new ContainerModule(({ rebind }) => {
+    const heapSnapshot = async () => Readable.from([Buffer.from('{"snapshot":{}}')]);
+    rebind(Profiler)
+      .toDynamicValue((context) => ({ ...context.get(DefaultProfiler), heapSnapshot }))
+      .inSingletonScope();
+  });
   const spy = new ContainerModule(({ bind, onActivation }) => {
     onActivation(Logger, (_, instance) => (logger = instance));
     onActivation(DefaultMetrics, (_, instance) => (metrics = instance));
@@ -55,7 +64,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   const host: AgentHost = { ...node, writeLog: (line) => void log.push(line), ...machine };
   deferCleanup(killSupervisors);
   const create = app === 'server' ? createServerAgent : createWorkerAgent;
-  const agent = create({ config, host, modules: [time, ...modules, spy] });
+  const agent = create({ config, host, modules: [time, snapshots, ...modules, spy] });
   try {
     await agent.start();
   } catch (error) {

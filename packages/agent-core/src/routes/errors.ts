@@ -9,7 +9,8 @@ export const AGENT_ERRORS = {
   PROFILE_SINCE_INVALID: { status: 400, text: (reason: string) => `invalid since: ${reason}` },
   PROFILE_DURATION_INVALID: { status: 400, text: (reason: string) => `invalid duration: ${reason}` },
   HEAP_SNAPSHOT_HARMFUL: {
-    status: 503,
+    // After a 503, a proxy would try another agent.
+    status: 409,
     text: (pause: string, harm: string) => `heap snapshot refused: the agent may stand still for ${pause}, and ${harm}`,
   },
   TASK_PROFILE_INVALID: {

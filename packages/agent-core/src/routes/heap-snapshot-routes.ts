@@ -3,6 +3,7 @@ import { AGENT } from '@steppe/http/schema';
 import type { HeapSnapshotCost, Profiler } from '@steppe/profiling';
 import { HEAP_SNAPSHOT_HEADERS } from '@steppe/profiling/internal';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { PauseGuard } from '../lifecycle/pause-guard.js';
 import { PAUSE_HEADER } from '../relay/relay-method.js';
 import { targetQuery } from './target-query.js';
@@ -17,6 +18,7 @@ export interface HeapSnapshotRoutesDeps {
 
 /** The time in which the head of the reply leaves the process. */
 const FLUSH_MS = 250;
+const HEAD_TIMEOUT_MS = 5_000;
 
 /** `GET /v1/agent/pprof/heapsnapshot`: every object on the heap of an agent's main thread. */
 export class HeapSnapshotRoutes implements HttpRouteContribution {
@@ -43,7 +45,7 @@ export class HeapSnapshotRoutes implements HttpRouteContribution {
           if (target.nodeId !== '' && target.serverId !== '') throw apiError('TARGETS_CONFLICT');
           return target;
         },
-        answeredBy: { kind: 'agent', name: (target) => target, unnamed: 'server', acceptsEmptyName: true },
+        answeredBy: { kind: 'agent', name: (target) => target, unnamed: 'server' },
         handle: ({ signal }) => this.#reply(signal),
       }),
     ];
@@ -56,19 +58,28 @@ export class HeapSnapshotRoutes implements HttpRouteContribution {
       let hasReplied = false;
       const beforePause = async ({ pauseMs, memoryBytes }: HeapSnapshotCost): Promise<void> => {
         for (const guard of guards) await guard.prepare(pauseMs);
-        logger.warn('pausing for a heap snapshot', { expected_ms: pauseMs, expected_memory_bytes: memoryBytes });
         hasReplied = true;
-        resolve(chunks(readBody(), { ...HEAP_SNAPSHOT_HEADERS, [PAUSE_HEADER]: `${pauseMs}` }));
+        // A snapshot that nobody reads would prevent all later ones.
+        await raceDeadline({ clock, signals: [signal], timeoutMs: HEAD_TIMEOUT_MS }, () => {
+          const headers = { ...HEAP_SNAPSHOT_HEADERS, [PAUSE_HEADER]: `${pauseMs}` };
+          return new Promise<void>((onRead) => resolve(chunks(readBody(onRead), headers)));
+        });
+        logger.warn('pausing for a heap snapshot', { expected_ms: pauseMs, expected_memory_bytes: memoryBytes });
         await sleep(clock, FLUSH_MS, { signal });
       };
       const snapshot = profiler.heapSnapshot({ directory: this.#directory, beforePause, signal });
-      async function* readBody(): AsyncGenerator<Uint8Array> {
+      async function* readBody(onRead: () => void): AsyncGenerator<Uint8Array> {
+        onRead();
         yield* await snapshot;
       }
-      snapshot.catch((error: unknown) => {
-        if (!hasReplied) reject(error);
-        else if (!signal.aborted) logger.error('failed to take a heap snapshot', { error });
-      });
+      snapshot.then(
+        // A program's own profiler may not call `beforePause`.
+        (stream) => resolve(chunks(stream, HEAP_SNAPSHOT_HEADERS)),
+        (error: unknown) => {
+          if (!hasReplied) reject(error);
+          else if (!signal.aborted) logger.error('failed to take a heap snapshot', { error });
+        },
+      );
     });
   }
 }

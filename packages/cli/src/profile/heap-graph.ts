@@ -1,20 +1,32 @@
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import * as v from 'valibot';
+import { SnapshotScanner, type ReadBytes } from './snapshot-scanner.js';
+
+const NODE_FIELDS = ['type', 'name', 'self_size', 'edge_count'] as const;
+const EDGE_FIELDS = ['type', 'name_or_index', 'to_node'] as const;
+/** The name of any other object says nothing, or is the content of a string. */
+const NAMED_TYPES: ReadonlySet<string> = new Set(['object', 'native', 'synthetic', 'closure']);
+const INDEXED_EDGES: ReadonlySet<string> = new Set(['element', 'hidden']);
 
 const NAMES = v.array(v.string());
+const fieldList = (needed: readonly string[]): v.GenericSchema<string[]> =>
+  v.pipe(
+    NAMES,
+    v.check((fields) => needed.every((field) => fields.includes(field)), `must include ${needed.join(', ')}`),
+  );
+const COUNT = v.pipe(v.number(), v.integer(), v.minValue(0), v.maxValue(2 ** 29));
 const HEAD = v.object({
   snapshot: v.object({
     meta: v.object({
-      node_fields: NAMES,
+      node_fields: fieldList(NODE_FIELDS),
       node_types: v.looseTuple([NAMES]),
-      edge_fields: NAMES,
+      edge_fields: fieldList(EDGE_FIELDS),
       edge_types: v.looseTuple([NAMES]),
     }),
-    node_count: v.number(),
-    edge_count: v.number(),
+    node_count: COUNT,
+    edge_count: COUNT,
   }),
 });
-const [ZERO, NINE, NEWLINE, QUOTE] = [48, 57, 10, 34];
 
 export interface HeapEdge {
   readonly type: string;
@@ -23,93 +35,69 @@ export interface HeapEdge {
   readonly target: number;
 }
 
-/** The objects of a heap snapshot, numbered from the root on. It is read in place, because it can exceed the longest string. */
+/** The objects of a heap snapshot and their references. Objects are numbered, and the root is 0. */
 export class HeapGraph {
   readonly count: number;
-  readonly #file: Buffer;
   readonly #meta: v.InferOutput<typeof HEAD>['snapshot']['meta'];
-  readonly #nodes: Float64Array;
-  readonly #edges: Float64Array;
-  readonly #firstEdges: Uint32Array;
-  /** V8 writes each string on a line of its own. */
-  readonly #stringStarts: number[] = [];
+  readonly #nodes: Readonly<Record<(typeof NODE_FIELDS)[number], Float64Array>>;
+  readonly #edges: Readonly<Record<(typeof EDGE_FIELDS)[number], Uint32Array>>;
+  readonly #firstEdges: Float64Array;
+  readonly #names: readonly string[];
 
-  /** @throws if the file is not a whole snapshot as V8 writes it */
-  constructor(file: Buffer) {
-    this.#file = file;
-    if (!file.subarray(-8).toString().trimEnd().endsWith(']}')) throw new Error('it is not a whole heap snapshot');
-    const head = file.toString('utf8', 0, this.#find('"nodes":['));
-    const { meta, node_count, edge_count } = decodeJson(HEAD, `${head}]}`, { subject: 'its head' }).snapshot;
+  /** @throws if the bytes are not a whole snapshot */
+  constructor(read: ReadBytes) {
+    const scanner = new SnapshotScanner(read);
+    const { meta, node_count, edge_count } = decodeJson(HEAD, scanner.readHead(), { subject: 'its head' }).snapshot;
     this.#meta = meta;
     this.count = node_count;
-    this.#nodes = this.#readNumbers('"nodes":[', node_count * meta.node_fields.length);
-    this.#edges = this.#readNumbers('"edges":[', edge_count * meta.edge_fields.length);
-    this.#firstEdges = new Uint32Array(node_count + 1);
+    this.#nodes = scanner.readTable(meta.node_fields, NODE_FIELDS, () => new Float64Array(node_count));
+    scanner.skipPast('"edges":[');
+    this.#edges = scanner.readTable(meta.edge_fields, EDGE_FIELDS, () => new Uint32Array(edge_count));
+    this.#firstEdges = new Float64Array(node_count + 1);
+    const isName = new Uint8Array(node_count + edge_count + 1);
     for (let node = 0; node < node_count; node += 1) {
-      this.#firstEdges[node + 1] = (this.#firstEdges[node] ?? 0) + this.#field(node, 'edge_count');
+      this.#firstEdges[node + 1] = (this.#firstEdges[node] ?? 0) + (this.#nodes.edge_count[node] ?? 0);
+      if (NAMED_TYPES.has(this.typeOf(node))) isName[this.#nodes.name[node] ?? 0] = 1;
     }
-    for (let at = this.#find('"strings":['); at > 0; at = file.indexOf(NEWLINE, at) + 1) {
-      if (file[at] === QUOTE) this.#stringStarts.push(at);
+    let isConsistent = this.#firstEdges[node_count] === edge_count;
+    for (let edge = 0; edge < edge_count; edge += 1) {
+      isConsistent &&= this.#targetOf(edge) < node_count && Number.isInteger(this.#targetOf(edge));
+      if (!INDEXED_EDGES.has(this.#edgeTypeOf(edge))) isName[this.#edges.name_or_index[edge] ?? 0] = 1;
     }
+    if (!isConsistent) throw new Error('it is damaged: its references do not match its objects');
+    scanner.skipPast('"strings":[');
+    this.#names = scanner.readStrings((index) => isName[index] !== 0);
   }
 
   typeOf(node: number): string {
-    return this.#meta.node_types[0][this.#field(node, 'type')] ?? '';
+    return this.#meta.node_types[0][this.#nodes.type[node] ?? 0] ?? '';
   }
 
+  /** The name of a class or a function. */
   nameOf(node: number): string {
-    return this.#string(this.#field(node, 'name'));
+    return this.#names[this.#nodes.name[node] ?? 0] ?? '';
   }
 
   sizeOf(node: number): number {
-    return this.#field(node, 'self_size');
+    return this.#nodes.self_size[node] ?? 0;
   }
 
-  /** @param wanted - selects edges by their target, before their names are read */
-  *edgesOf(node: number, wanted: (target: number) => boolean): Generator<HeapEdge> {
-    const { edge_fields: fields, edge_types: types, node_fields: nodeFields } = this.#meta;
+  /** @param isWanted - selects edges by their target */
+  *edgesOf(node: number, isWanted: (target: number) => boolean): Generator<HeapEdge> {
     for (let edge = this.#firstEdges[node] ?? 0; edge < (this.#firstEdges[node + 1] ?? 0); edge += 1) {
-      const read = (field: string): number => this.#edges[edge * fields.length + fields.indexOf(field)] ?? 0;
-      const target = read('to_node') / nodeFields.length;
-      if (!(target < this.count) || !wanted(target)) continue;
-      const type = types[0][read('type')] ?? '';
-      yield { type, target, name: type === 'element' || type === 'hidden' ? '' : this.#string(read('name_or_index')) };
+      const target = this.#targetOf(edge);
+      if (!isWanted(target)) continue;
+      const type = this.#edgeTypeOf(edge);
+      const name = INDEXED_EDGES.has(type) ? '' : (this.#names[this.#edges.name_or_index[edge] ?? 0] ?? '');
+      yield { type, target, name };
     }
   }
 
-  #field(node: number, name: string): number {
-    const fields = this.#meta.node_fields;
-    return this.#nodes[node * fields.length + fields.indexOf(name)] ?? 0;
+  #edgeTypeOf(edge: number): string {
+    return this.#meta.edge_types[0][this.#edges.type[edge] ?? 0] ?? '';
   }
 
-  /** The string as the file has it, with JSON's escapes. */
-  #string(index: number): string {
-    const start = this.#stringStarts[index] ?? 0;
-    const end = this.#file.lastIndexOf(QUOTE, (this.#stringStarts[index + 1] ?? this.#file.length) - 1);
-    return this.#file.toString('latin1', start + 1, end);
-  }
-
-  /** The position after a text. */
-  #find(text: string): number {
-    const at = this.#file.indexOf(text);
-    if (at === -1) throw new Error('it is not a heap snapshot');
-    return at + text.length;
-  }
-
-  #readNumbers(section: string, count: number): Float64Array {
-    const file = this.#file;
-    if (!(count <= file.length)) throw new Error('it is not a whole heap snapshot');
-    const numbers = new Float64Array(count);
-    let [index, value] = [0, -1];
-    for (let at = this.#find(section); index < count && at < file.length; at += 1) {
-      const byte = file[at] ?? 0;
-      if (byte >= ZERO && byte <= NINE) value = Math.max(0, value) * 10 + byte - ZERO;
-      else if (value >= 0) {
-        numbers[index] = value;
-        index += 1;
-        value = -1;
-      }
-    }
-    return numbers;
+  #targetOf(edge: number): number {
+    return (this.#edges.to_node[edge] ?? 0) / this.#meta.node_fields.length;
   }
 }

@@ -173,13 +173,10 @@ async function saveStacks(
   return 0;
 }
 
-export const agentQuery = async (client: ApiClient, target: Target): Promise<RequestParameters> => ({
-  node_id: await resolveNodeId(client, target['node-id'] ?? ''),
-  server_id: target['server-id'] ?? '',
-});
-
 async function download(client: ApiClient, name: string, target: Target, query: RequestParameters): Promise<Buffer> {
-  return readProfile(client, '/v1/agent/pprof/{rest}', { rest: name, ...(await agentQuery(client, target)), ...query });
+  const nodeId = await resolveNodeId(client, target['node-id'] ?? '');
+  const agent = { node_id: nodeId, server_id: target['server-id'] ?? '' };
+  return readProfile(client, '/v1/agent/pprof/{rest}', { rest: name, ...agent, ...query });
 }
 
 const readProfile = (client: ApiClient, path: string, query: RequestParameters): Promise<Buffer> =>

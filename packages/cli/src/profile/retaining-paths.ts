@@ -9,7 +9,9 @@ export interface RetainingPath {
   readonly path: string;
 }
 
+/** The end of a chain. */
 interface Step {
+  readonly id: number;
   readonly parent: Step | undefined;
   readonly label: string;
   readonly depth: number;
@@ -26,7 +28,7 @@ const MAX_DEPTH = 32;
 const MAX_KEYS = 1_000;
 const MAX_STEPS = 1_000_000;
 const SHOWN_STEPS = 8;
-const MAX_LABEL_LENGTH = 60;
+const UNREACHED = -1;
 /** V8's references that say nothing to a programmer. */
 const SILENT_EDGES: ReadonlySet<string> = new Set(['elements', 'properties', 'table', 'context', 'previous']);
 /** V8's own objects, through which the objects of a program are also reached. */
@@ -48,16 +50,16 @@ export function retainingPaths(graph: HeapGraph): RetainingPath[] {
 }
 
 function chargeSteps(graph: HeapGraph): Step[] {
-  const root: Step = { parent: undefined, label: '', depth: 0, firstNode: 0, bytes: 0, count: 0 };
+  const root: Step = { id: 0, parent: undefined, label: '', depth: 0, firstNode: 0, bytes: 0, count: 0 };
   const steps = [root];
-  const stepOf = new Array<Step | undefined>(graph.count).fill(root, 0, 1);
+  const stepOf = new Int32Array(graph.count).fill(UNREACHED, 1);
   const stepBelow = (parent: Step, given: string, firstNode: number): Step => {
     // The links of a list repeat their label.
     if (given === '' || (given === parent.label && given !== '[]') || parent.depth >= MAX_DEPTH) return parent;
     const children = (parent.children ??= new Map());
     const label = children.size < MAX_KEYS || children.has(given) ? given : '[]';
     if (!children.has(label) && steps.length < MAX_STEPS) {
-      const step = { parent, label, depth: parent.depth + 1, firstNode, bytes: 0, count: 0 };
+      const step = { id: steps.length, parent, label, depth: parent.depth + 1, firstNode, bytes: 0, count: 0 };
       children.set(label, step);
       steps.push(step);
     }
@@ -66,12 +68,13 @@ function chargeSteps(graph: HeapGraph): Step[] {
   // Chains through the program's own objects are preferred to those through V8's roots and compiled code.
   for (let queue = [0], later: number[] = []; queue.length > 0; [queue, later] = [later, []]) {
     for (const node of queue) {
-      const parent = stepOf[node] ?? root;
-      for (const edge of graph.edgesOf(node, (target) => stepOf[target] === undefined)) {
+      const parent = steps[stepOf[node] ?? 0] ?? root;
+      for (const edge of graph.edgesOf(node, (target) => stepOf[target] === UNREACHED)) {
         if (edge.type === 'weak') continue;
         const { target } = edge;
         const label = labelOf(graph, edge);
-        const step = (stepOf[target] = stepBelow(parent, label, target));
+        const step = stepBelow(parent, label, target);
+        stepOf[target] = step.id;
         step.bytes += graph.sizeOf(target);
         if (label !== '') step.count += 1;
         const isEngine = node === 0 ? graph.typeOf(target) === 'synthetic' : ENGINE_TYPES.has(graph.typeOf(target));
@@ -86,8 +89,8 @@ function labelOf(graph: HeapGraph, { type, name, target }: HeapEdge): string {
   const targetType = graph.typeOf(target);
   if (targetType === 'synthetic') return graph.nameOf(target).startsWith('(') ? '' : `<${classOf(graph, target)}>`;
   if (type === 'internal' && SILENT_EDGES.has(name)) return '';
-  const key = name === '' || /^\d/.test(name) ? '[]' : `.${name.slice(0, MAX_LABEL_LENGTH)}`;
-  if (targetType === 'closure') return `${key}(${graph.nameOf(target).slice(0, MAX_LABEL_LENGTH)})`;
+  const key = name === '' || /^\d/.test(name) ? '[]' : `.${name}`;
+  if (targetType === 'closure') return `${key}(${graph.nameOf(target)})`;
   // The elements of one collection are told apart by their class.
   const className =
     key === '[]' && (targetType === 'object' || targetType === 'native') ? classOf(graph, target) : 'Object';
@@ -97,7 +100,7 @@ function labelOf(graph: HeapGraph, { type, name, target }: HeapEdge): string {
 /** The name of a string is its content, which may be a secret. */
 function classOf(graph: HeapGraph, node: number): string {
   const type = graph.typeOf(node);
-  return ['object', 'native', 'synthetic'].includes(type) ? graph.nameOf(node).slice(0, MAX_LABEL_LENGTH) : `(${type})`;
+  return ['object', 'native', 'synthetic'].includes(type) ? graph.nameOf(node) : `(${type})`;
 }
 
 function pathOf(last: Step): string {

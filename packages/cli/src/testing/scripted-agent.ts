@@ -38,6 +38,7 @@ export interface CliResult {
 interface Where {
   readonly isTerminal?: boolean;
   readonly environment?: CliIo['environment'];
+  readonly onInterrupt?: CliIo['onInterrupt'];
   /** Commands besides the built-in ones. */
   readonly commands?: readonly CliCommand[];
 }
@@ -104,7 +105,7 @@ async function seenRequest(request: IncomingMessage): Promise<SeenRequest> {
 export async function runInMemory(
   argv: readonly string[],
   input = '',
-  { isTerminal = false, environment = {}, commands = [] }: Where = {},
+  { isTerminal = false, environment = {}, commands = [], onInterrupt = () => () => undefined }: Where = {},
 ): Promise<CliResult> {
   const out: Buffer[] = [];
   const pages: string[] = [];
@@ -117,7 +118,7 @@ export async function runInMemory(
       error += Buffer.from(text).toString();
     },
     written: () => Promise.resolve(),
-    onInterrupt: () => () => undefined,
+    onInterrupt,
     input: async function* () {
       yield await Promise.resolve(Buffer.from(input));
     },

@@ -13,18 +13,23 @@ export function countObjects(weights: Iterable<[number, number]> = [], totalByte
   const objectsOf = (size: number, samples: number): number => Math.round(samples / -Math.expm1(-size / interval));
   const groups = Array.from(weights, ([weight, samples]) => {
     const sizes = factorsOf(weight).filter((size) => size * objectsOf(size, 1) === weight);
-    return { samples, sizes, size: sizes[0] ?? weight };
-  }).sort((a, b) => b.samples - a.samples);
-  let missing = groups.reduce((rest, { size, samples }) => rest - size * objectsOf(size, samples), totalBytes);
-  let objects = 0;
-  for (const { samples, sizes, size: smallest } of groups) {
-    const errorOf = (size: number): number =>
-      missing + smallest * objectsOf(smallest, samples) - size * objectsOf(size, samples);
-    const best = sizes.reduce((a, b) => (Math.abs(errorOf(b)) < Math.abs(errorOf(a)) ? b : a), smallest);
-    missing = errorOf(best);
-    objects += objectsOf(best, samples);
+    const guesses = (sizes.length > 0 ? sizes : [weight]).map((size) => ({ size, objects: objectsOf(size, samples) }));
+    return guesses.map(({ size, objects }) => ({ objects, bytes: size * objects }));
+  });
+  // Each group begins with its smallest size, and the one that explains most of the missing bytes is corrected first.
+  let missing = groups.reduce((rest, [smallest]) => rest - (smallest?.bytes ?? 0), totalBytes);
+  const correct = (guesses: (typeof groups)[number]): { readonly objects: number; readonly left: number } =>
+    guesses
+      .map(({ objects, bytes }) => ({ objects, left: missing + (guesses[0]?.bytes ?? 0) - bytes }))
+      .reduce((a, b) => (Math.abs(b.left) < Math.abs(a.left) ? b : a));
+  const ranked = groups.map((guesses) => ({ guesses, error: Math.abs(correct(guesses).left) }));
+  let count = 0;
+  for (const { guesses } of ranked.sort((a, b) => a.error - b.error)) {
+    const { objects, left } = correct(guesses);
+    missing = left;
+    count += objects;
   }
-  return Math.max(1, objects);
+  return Math.max(1, count);
 }
 
 /** The object sizes that divide a weight, in ascending order. */

@@ -22,7 +22,7 @@ function growTheMap(map: Map<number, object>): void {
   for (let i = 0; i < 100_000; i += 1) map.set(i, { i, list: [i] });
 }
 
-const BYTES = 3;
+const [OBJECTS, BYTES] = [2, 3];
 
 describe('heap profile', () => {
   test('keeps its samples when another sampler of the thread stops', async () => {
@@ -46,9 +46,23 @@ describe('heap profile', () => {
     ]);
     expect([profile.periodType, profile.period, profile.defaultSampleType]).toEqual(['space/bytes', 524_288, '']);
     const grown = totalOf(profile, BYTES, ({ functions }) => functions.includes('growTheMap'));
-    expect(grown).toBeGreaterThan(totalOf(profile, BYTES) / 2);
-    expect(profile.comments.join('\n')).toMatch(/heap sampled since 20.*\n.*\nmemory rss: \d+ bytes/);
+    expect(grown).toBeGreaterThan(2_000_000);
+    expect(profile.comments.join('\n')).toMatch(/heap sampled since 20.*\n.*\nresident size .*: sampled heap /);
     expect(map.size).toBe(100_000);
+  });
+
+  test('counts objects instead of samples, and has a row for buffers', async () => {
+    const { profiler } = await started();
+    const kept = { objects: new Array<object>(1_000_000).fill(Math), buffer: Buffer.alloc(50_000_000) };
+    (function keepObjects(): void {
+      for (let i = 0; i < kept.objects.length; i += 1) kept.objects[i] = { i, twice: 2 * i };
+    })();
+    const profile = decodeProfile((await profiler.lookup('heap')).bytes);
+    const of = (name: string, type: number) => totalOf(profile, type, ({ functions }) => functions.includes(name));
+    // About 76 samples are expected, so these bounds are more than six standard deviations away.
+    expect(of('keepObjects', OBJECTS)).toBeGreaterThan(kept.objects.length / 5);
+    expect(of('keepObjects', OBJECTS)).toBeLessThan(kept.objects.length * 2);
+    expect(of('(buffers)', BYTES)).toBeGreaterThanOrEqual(kept.buffer.length);
   });
 
   test('allocs has the same values, with allocations first', async () => {

@@ -1,9 +1,10 @@
 import { checkOptions, formatBytes, MIB } from '@steppe/values/internal';
+import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
-import { mkdtemp, open, rm, statfs } from 'node:fs/promises';
+import { open, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { addAbortSignal, type Readable } from 'node:stream';
+import { addAbortSignal, finished, type Readable } from 'node:stream';
 import { getHeapSpaceStatistics, getHeapStatistics, writeHeapSnapshot } from 'node:v8';
 import { profilingError } from '../errors.js';
 import { openSession } from '../inspector/inspector-session.js';
@@ -38,39 +39,49 @@ const LARGE_OBJECT_BYTES = 128 * 1_024;
 /** The type of tmpfs, whose files take memory. */
 const TMPFS = 0x01_02_19_94;
 
+export interface HeapSnapshotsDeps {
+  readonly sampler: Pick<HeapSampler, 'read'>;
+  readonly freeMemory?: () => Promise<number>;
+  readonly write?: (path: string) => void;
+}
+
 /** Takes heap snapshots of this thread, one at a time, and only if the process can afford them. */
 export class HeapSnapshots {
-  readonly #sampler: HeapSampler;
-  readonly #readFreeMemory: () => Promise<number>;
+  readonly #deps: Required<HeapSnapshotsDeps>;
   #isRunning = false;
 
-  constructor(sampler: HeapSampler, freeMemory: () => Promise<number> = readFreeMemory) {
-    this.#sampler = sampler;
-    this.#readFreeMemory = freeMemory;
+  constructor(deps: HeapSnapshotsDeps) {
+    this.#deps = { freeMemory: readFreeMemory, write: (path) => writeHeapSnapshot(path), ...deps };
   }
 
   /** @param signal - aborts with that of the options, and when the profiler closes */
   async take(options: HeapSnapshotOptions, signal: AbortSignal): Promise<Readable> {
     checkOptions('heapSnapshot', options, { directory: 'string', beforePause: 'function', signal: 'object' });
-    if (this.#isRunning)
-      throw profilingError({ code: 'HEAP_SNAPSHOT_RUNNING' }, 'a heap snapshot is already being taken');
+    if (this.#isRunning) {
+      throw profilingError({ code: 'HEAP_SNAPSHOT_RUNNING' }, 'another heap snapshot is being taken or read');
+    }
     this.#isRunning = true;
     try {
       const { directory = tmpdir(), beforePause } = options;
       const cost = await this.#estimateCost();
       await this.#requireRoom(cost, directory);
-      await beforePause?.(cost);
-      const stream = await writeToUnnamedFile(directory, signal);
-      // The reader gets an error from its own listener. Without a reader, the error must not end the process.
-      stream.on('error', () => undefined);
+      // The stream of `v8.getHeapSnapshot` would hold the whole snapshot in memory.
+      const stream = await throughUnnamedFile(directory, async (path) => {
+        signal.throwIfAborted();
+        await beforePause?.(cost);
+        await pauseForHeapSnapshot(this.#deps.write, path, signal);
+      });
+      // The file takes space until it has been read. This listener also keeps an unread error from ending the process.
+      finished(stream, () => (this.#isRunning = false));
       return options.signal === undefined ? stream : addAbortSignal(options.signal, stream);
-    } finally {
+    } catch (error) {
       this.#isRunning = false;
+      throw error;
     }
   }
 
   async #estimateCost(): Promise<HeapSnapshotCost> {
-    const { samples } = (await this.#sampler.read({ collectGarbage: false })).profile;
+    const { samples } = (await this.#deps.sampler.read({ collectGarbage: false })).profile;
     const heapBytes = getHeapStatistics().used_heap_size;
     const spaces = getHeapSpaceStatistics().filter(({ space_name }) => space_name.endsWith('large_object_space'));
     const largeBytes = spaces.reduce((sum, space) => sum + space.space_used_size, 0);
@@ -96,37 +107,35 @@ export class HeapSnapshots {
     };
     const { type, bavail, bsize } = await statfs(directory);
     const remedy = 'raise the limit of the process or free memory, take it earlier in a leak, or use the heap profile';
-    require('memory', memoryBytes + (type === TMPFS ? fileBytes : 0), await this.#readFreeMemory(), remedy);
+    require('memory', memoryBytes + (type === TMPFS ? fileBytes : 0), await this.#deps.freeMemory(), remedy);
     require(`space in ${directory}`, fileBytes, bavail * bsize, 'free some space there');
   }
 }
 
-/** Uses a file, because the stream of `v8.getHeapSnapshot` holds the whole snapshot in memory. */
-async function writeToUnnamedFile(directory: string, signal: AbortSignal): Promise<Readable> {
-  const folder = await mkdtemp(join(directory, 'heap-snapshot-'));
-  const remove = (): Promise<void> => rm(folder, { recursive: true, force: true });
+/** The stall that a snapshot causes is reported under this function's name. */
+async function pauseForHeapSnapshot(write: (path: string) => void, path: string, signal: AbortSignal): Promise<void> {
+  const session = await openSession();
   try {
-    const path = join(folder, 'file');
-    const file = await open(path, 'w+', 0o600);
-    try {
-      // On Linux, the file loses its name first, so that a process that is killed during the pause leaves no secrets.
-      const descriptor = `/proc/self/fd/${file.fd}`;
-      const hasDescriptor = existsSync(descriptor);
-      if (hasDescriptor) await remove();
-      const session = await openSession();
-      try {
-        signal.throwIfAborted();
-        writeHeapSnapshot(hasDescriptor ? descriptor : path);
-      } finally {
-        // The end of a session makes V8 drop the ids of all objects, which it would otherwise update in each collection.
-        session.disconnect();
-      }
-      return file.createReadStream({ start: 0 });
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
+    signal.throwIfAborted();
+    write(path);
   } finally {
-    await remove();
+    // The end of a session makes V8 drop the ids of all objects, which it would otherwise update in each collection.
+    session.disconnect();
+  }
+}
+
+async function throughUnnamedFile(directory: string, fill: (path: string) => Promise<void>): Promise<Readable> {
+  const path = join(directory, `heap-snapshot-${randomUUID()}`);
+  const file = await open(path, 'wx+', 0o600);
+  try {
+    // On Linux, the file loses its name first, so that a process that is killed during the pause leaves no secrets.
+    const descriptor = `/proc/self/fd/${file.fd}`;
+    const hasDescriptor = existsSync(descriptor);
+    if (hasDescriptor) await rm(path);
+    await fill(hasDescriptor ? descriptor : path).finally(() => rm(path, { force: true }));
+    return file.createReadStream({ start: 0 });
+  } catch (error) {
+    await file.close();
+    throw error;
   }
 }

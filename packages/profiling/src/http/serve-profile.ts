@@ -17,7 +17,7 @@ const STATUSES: ReadonlyMap<string, number> = new Map<ProfilingErrorDetail['code
   ['TRACE_RUNNING', 409],
   ['ALLOCS_PROFILE_RUNNING', 409],
   ['HEAP_SNAPSHOT_RUNNING', 409],
-  ['HEAP_SNAPSHOT_REFUSED', 503],
+  ['HEAP_SNAPSHOT_REFUSED', 409],
   ['PROFILING_UNAVAILABLE', 503],
 ]);
 

@@ -16,7 +16,7 @@ export function assembleProfiler(supply: Supply, monitors: readonly Startable[],
   const { options, clock, logger, process, positions, history, profiles, tasks } = supply;
   const inner = new ProfilerImpl(options, { clock, process, positions, history, profiles });
   const maxSeconds = options.maxSeconds ?? MAX_SECONDS;
-  const snapshots = new HeapSnapshots(supply.sampler);
+  const snapshots = new HeapSnapshots({ sampler: supply.sampler });
   const captures = new Operations();
   const close = async (): Promise<void> => {
     const message = 'profiling is not available: the profiler is closed';

@@ -1,4 +1,4 @@
-import { afterEach, expect, test } from '@jest/globals';
+import { expect, test } from '@jest/globals';
 import { RegionFixture } from '@steppe/region/testing';
 import type { StateStore } from '@steppe/state';
 import { serverPauseGuard } from './server-pause-guard.js';
@@ -22,5 +22,22 @@ test('a follower may pause if the others keep the quorum', () => {
   expect(() => prepare(false, 4, 2)).toThrow('no quorum without it');
 });
 
-const region = new RegionFixture();
-afterEach(() => region.stop());
+test('the only server on etcd is not told to transfer its leadership', () => {
+  expect(() => prepare(true, 1, undefined)).toThrow('would lose its leadership; add servers first');
+  expect(() => prepare(true, 1, 0)).toThrow('would lose its leadership; add servers first');
+});
+
+test('a server without etcd may pause unless nodes would stop tasks for it', async () => {
+  const region = new RegionFixture();
+  await region.start();
+  try {
+    const guard = serverPauseGuard({ leadership: region.leadership, state: region.state, countOthers: () => 0 });
+    await region.addNode('n1');
+    await region.run({}, { Disconnect: { StopOnClientAfter: 60e9 } });
+    await region.settle();
+    expect(() => guard.prepare(20_000)).not.toThrow();
+    expect(() => guard.prepare(40_000)).toThrow('would be stopped by its stop_on_client_after of 1m0s');
+  } finally {
+    await region.stop();
+  }
+});

@@ -20,11 +20,16 @@ export const serverPauseGuard = ({ leadership, state, countOthers }: ServerPause
       for (const allocation of reader.rows(ALLOCATIONS)) {
         if (!isClientTerminal(allocation)) requireSurvival(allocation, jobOfAllocation(reader, allocation), pauseMs);
       }
-    } else if (leadership.isLeader) {
-      // Even the smallest heap takes about as long as the lease lasts.
-      throw harmfulPause(pauseMs, 'would lose its leadership; run "steppe operator raft transfer-leadership" first');
-    } else if ((countOthers() ?? Number.POSITIVE_INFINITY) <= leadership.peers().length / 2) {
+      return;
+    }
+    const servers = leadership.peers().length;
+    if (servers <= 1) throw harmfulPause(pauseMs, 'would lose its leadership; add servers first');
+    if ((countOthers() ?? servers) <= servers / 2) {
       throw harmfulPause(pauseMs, 'the other servers have no quorum without it; start or add a server first');
+    }
+    // Even the smallest heap takes about as long as the lease lasts.
+    if (leadership.isLeader) {
+      throw harmfulPause(pauseMs, 'would lose its leadership; run "steppe operator raft transfer-leadership" first');
     }
   },
 });
