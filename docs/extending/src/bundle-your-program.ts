@@ -13,6 +13,7 @@ export async function bundleProgram(main: string, directory: string): Promise<vo
       'node-task': '@steppe/client/programs/node-task',
       'thread-task': '@steppe/client/programs/thread-task',
       'profile-converter': '@steppe/agent-core/programs/profile-converter',
+      'stall-reporter': '@steppe/agent-core/programs/stall-reporter',
       'artifact-download': '@steppe/artifacts/programs/artifact-download',
       'template-renderer': '@steppe/task-files/programs/template-renderer',
     },

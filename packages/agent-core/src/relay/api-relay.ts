@@ -1,5 +1,5 @@
-import { apiError, bytes, chunks as chunkedReply, empty, Query, type Destination, type Reply } from '@steppe/http';
-import { carriedHeaders, namesAgent, type ApiCall } from '@steppe/http/internal';
+import { apiError, bytes, chunks as chunkedReply, empty, type Destination, type Reply } from '@steppe/http';
+import { carriedHeaders, type ApiCall } from '@steppe/http/internal';
 import type { ReverseSessions, RpcClient } from '@steppe/rpc';
 import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
 import {
@@ -18,12 +18,12 @@ export interface TokenSubstitution {
   substitute(token: Secret): Promise<Secret>;
 }
 
-/** What a server knows of agents that are stuck. An agent is named by the ID of its node, or by its RPC address. */
+/** What a server knows of agents that are stuck. */
 export interface StalledAgents {
   /** The RPC addresses of the servers that this one tells of its own stalls. */
   otherServers(): readonly string[];
   /** Sends a request, and answers in place of the agent if that is stuck. @throws AGENT_STALLED */
-  guard(agent: string, call: ApiCall, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply>;
+  guard(call: ApiCall, to: Destination, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply>;
 }
 
 export interface ApiRelayDeps {
@@ -67,9 +67,6 @@ const SANDBOX = 'sandbox allow-scripts';
 /** Whether a request has a body. For a WebSocket, the client's messages are the body. */
 const hasBody = (call: ApiCall): boolean => !['GET', 'HEAD'].includes(call.method) || call.header('upgrade') !== '';
 
-const isForNamedAgent = ({ url }: ApiCall): boolean =>
-  url.includes('?') && namesAgent(new Query(url.slice(url.indexOf('?') + 1)));
-
 /** Opened when it is first read. The target agent enforces its own limit. */
 const bodyOf = (call: ApiCall): AsyncIterable<Uint8Array> => ({
   [Symbol.asyncIterator]: () => call.bodyStream({ maxBytes: Infinity })[Symbol.asyncIterator](),
@@ -88,11 +85,8 @@ export class ApiRelay {
    * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, AGENT_STALLED, or the reason why the agent could not be reached
    */
   forward(call: ApiCall, to: Remote): Promise<Reply> {
-    const { stalled } = this.#deps;
-    // Requests for the leader are left alone, because they move on to the next leader.
-    const agent = to.kind === 'node' ? to.nodeId : to.kind === 'server' && isForNamedAgent(call) && to.address;
-    if (stalled === undefined || agent === false) return this.#send(call, to, call.signal);
-    return stalled.guard(agent, call, (signal) => this.#send(call, to, signal));
+    const send = (signal: AbortSignal): Promise<Reply> => this.#send(call, to, signal);
+    return this.#deps.stalled?.guard(call, to, send) ?? send(call.signal);
   }
 
   async #send(call: ApiCall, to: Remote, signal: AbortSignal): Promise<Reply> {

@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { noMetrics } from '@steppe/runtime';
+import { explainStalls } from '@steppe/runtime/internal';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { Secret, SteppeError } from '@steppe/values';
 import { IntroductionToken } from '../identity/introduction-token.js';
@@ -53,6 +54,22 @@ test('a node that is not admitted keeps trying, and logs each cause once', async
   }
   expect(link.calls.length).toBeGreaterThan(9);
   expect([logger.messages('error').length, logger.messages('warn')]).toEqual([2, []]);
+  stop.abort();
+  await running;
+});
+
+test('a failure after a stall names that as its cause, and does not blame the network', async () => {
+  const { clock, link, logger, stop, running } = startLoop();
+  await clock.advance(1_000);
+  link.onCall = () => {
+    throw new SteppeError({ code: 'RPC_UNREACHABLE' }, 'i/o timeout', { cause: { code: 'ETIMEDOUT' } });
+  };
+  const end = explainStalls(() => ({ endedAtMs: performance.now(), durationMs: 45_000 }));
+  await clock.advance(15_000).finally(end);
+  expect(JSON.stringify(logger.lines)).toContain('this agent was stalled for 45.0s');
+  expect(JSON.stringify(logger.lines)).not.toContain('firewall');
+  await clock.advance(15_000);
+  expect(JSON.stringify(logger.lines)).toContain('firewall');
   stop.abort();
   await running;
 });

@@ -1,4 +1,4 @@
-import { createRequire, syncBuiltinESMExports } from 'node:module';
+import { syncBuiltinESMExports } from 'node:module';
 import { runInThisContext } from 'node:vm';
 import { READ_STACK } from './stall-worker.js';
 
@@ -12,6 +12,7 @@ export interface AnnouncedCall {
 const ANNOUNCED = {
   child_process: ['execFileSync', 'execSync', 'spawnSync'],
   crypto: ['checkPrimeSync', 'generateKeyPairSync', 'generatePrimeSync', 'pbkdf2Sync', 'scryptSync'],
+  v8: ['getHeapSnapshot', 'writeHeapSnapshot'],
 };
 /** These calls are frequent. Their wrapper only lets V8 serve an interrupt while the caller is still on the stack. */
 const FREQUENT = {
@@ -36,7 +37,7 @@ export function wrapBlockingCalls({ length, text }: AnnouncedCall): () => void {
     void Atomics.store(length, 0, new TextEncoder().encodeInto(stack, text).written);
   const leave = (): void => void Atomics.store(length, 0, 0);
   const restorers = Object.entries({ ...ANNOUNCED, ...FREQUENT }).flatMap(([id, names]) => {
-    const exports = createRequire(process.execPath)(`node:${id}`) as Record<string, object>;
+    const exports = process.getBuiltinModule(id) as Record<string, object>;
     return names.map((name) => {
       const original = exports[name] ?? {};
       const wrapper = wrap(original, id in ANNOUNCED ? announce : undefined, leave);

@@ -42,13 +42,12 @@ describe('StallWatch', () => {
       const profile = decodeProfile((await profiler.lookup('block')).bytes);
       expect(profile.sampleTypes).toEqual(['contentions/count', 'delay/nanoseconds']);
       expect(totalOf(profile, 0, stalled)).toBeGreaterThan(0);
-      const each = totalOf(profile, 1, stalled) / 1e6 / totalOf(profile, 0, stalled);
-      expect(each).toBeGreaterThan(300);
+      expect(totalOf(profile, 1, stalled)).toBeGreaterThan(300e6);
       expect(profile.samples.find(stalled)?.stack.join('\n')).toMatch(/stallOnPurpose \/\S+stall-watch\.test\.ts:\d+/);
       expect(profile.samples.find(stalled)?.labels).toEqual({ thread: 'main' });
     });
     const text = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
-    expect(text).toMatch(/^--- contention:\ncycles\/second=1000000000\n\d+ \d+ @ 0x/);
+    expect(text).toMatch(/^--- contention:\ncycles\/second=1000000000\n# event loop stalls of at least 40 ms.*\n\d+ \d+ @ 0x/);
     expect(text).toContain('stallOnPurpose+0x0');
   });
 
@@ -62,13 +61,11 @@ describe('StallWatch', () => {
     expect(logger.messages('warn')).toEqual([]);
   });
 
-  test('is disabled by default, and the profile says how to enable it', async () => {
+  test('each form of the profile says so if stalls are not recorded', async () => {
     const { profiler } = await startWatch(0);
     const { samples, comments } = decodeProfile((await profiler.lookup('block')).bytes);
-    expect(samples).toEqual([]);
-    expect(comments).toEqual([
-      'event loop stalls are not recorded: set profiling.stall_threshold, such as "100ms", to record them',
-    ]);
+    expect([samples, comments]).toEqual([[], [expect.stringMatching(/^not recorded: set stall_threshold/)]]);
+    expect(Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString()).toContain('# not recorded');
   });
 });
 
@@ -80,5 +77,5 @@ test.each([
   cleanups.push(() => unref.mockRestore());
   const { logger } = await startWatch(60_000);
   (unref.mock.contexts[0] as Worker).emit(event, failure);
-  expect(logger.faults.messages).toEqual([expect.stringContaining('stalls has stopped')]);
+  expect(logger.faults.messages).toEqual([expect.stringContaining('stalls may be missing')]);
 });

@@ -6,7 +6,7 @@ import { threadId, Worker } from 'node:worker_threads';
 import type { Contentions } from '../contention/contention-profile.js';
 import { frameTitle } from '../format/shown-stack.js';
 import { OWN_THREAD } from '../inspector/inspector-session.js';
-import type { CallFrame, SourcePositions } from '../stack/source-positions.js';
+import { loadSourceMaps, type CallFrame, type SourcePositions } from '../stack/source-positions.js';
 import type { Frame, StackSample } from '../stack/stack-profile.js';
 import { StackTotals } from '../stack/stack-totals.js';
 import { wrapBlockingCalls } from './blocking-calls.js';
@@ -44,8 +44,9 @@ interface Sighting {
 const WARN_MS = 1_000;
 /** From this length on, the watching thread reports a stall without waiting for its end. */
 const STUCK_MS = 3_000;
-/** These limits keep the encoding of the profile `block` short. */
-const [MAX_STACKS, MAX_FRAMES] = [200, 2_000];
+const MAX_STACKS = 200;
+/** Both threads must read the same clock, also after a test has installed fake timers. */
+const hrtime = process.hrtime.bigint.bind(process.hrtime);
 const UNSEEN: Sighting = { stacks: [], frozenMs: 0 };
 const SUSPENDED = '(process suspended or starved of CPU)';
 
@@ -61,7 +62,7 @@ export class StallWatch implements Startable, Contentions {
   readonly #deps: StallWatchDeps;
   /** The event loop runs in real time, whatever clock the program has. */
   readonly #clock = new SystemClock({ keepsAlive: false });
-  readonly #totals = new StackTotals(MAX_STACKS, MAX_FRAMES);
+  readonly #totals = new StackTotals(MAX_STACKS);
   readonly #beats = new BigInt64Array(new SharedArrayBuffer(8));
   /** The stalls that the watching thread has been asked about, by their last beat. */
   readonly #asked = new Map<bigint, (sighting: Sighting) => void>();
@@ -87,7 +88,7 @@ export class StallWatch implements Startable, Contentions {
 
   async start(): Promise<void> {
     if (this.#thresholdMs === 0 || this.#timer !== undefined) return;
-    Atomics.store(this.#beats, 0, process.hrtime.bigint());
+    Atomics.store(this.#beats, 0, hrtime());
     this.#idleMs = performance.nodeTiming.idleTime;
     this.#beat();
     this.#undo = [explainStalls(() => this.#recentStall())];
@@ -147,7 +148,7 @@ export class StallWatch implements Startable, Contentions {
   }
 
   #beat(): void {
-    const [now, idleMs] = [process.hrtime.bigint(), performance.nodeTiming.idleTime];
+    const [now, idleMs] = [hrtime(), performance.nodeTiming.idleTime];
     const beat = Atomics.exchange(this.#beats, 0, now);
     const gapMs = Number(now - beat) / 1e6;
     const activeMs = gapMs - (idleMs - this.#idleMs);
@@ -161,7 +162,8 @@ export class StallWatch implements Startable, Contentions {
     // A process that is suspended while it waits for input counts that time as idle.
     else if (gapMs - quietMs >= Math.max(WARN_MS, this.#thresholdMs))
       this.#measured(gapMs, { ...UNSEEN, frozenMs: gapMs });
-    else if (gapMs >= STUCK_MS) void this.#ask(beat);
+    // The watching thread may have taken this gap for a stall, and must withdraw its report.
+    else if (gapMs >= Math.max(STUCK_MS, this.#thresholdMs)) void this.#ask(beat);
   }
 
   #ask(beat: bigint): Promise<Sighting> | Sighting {
@@ -185,6 +187,7 @@ export class StallWatch implements Startable, Contentions {
   async #record(stall: RecentStall, { stacks, frozenMs }: Sighting): Promise<void> {
     const { logger, positions } = this.#deps;
     const { durationMs } = stall;
+    await loadSourceMaps(stacks.flatMap(({ frames }) => frames));
     const parts = new StackTotals(MAX_STACKS);
     const add = (stack: readonly Frame[], ms: number): void => parts.add({ stack, values: [Math.max(0, ms)] });
     const ranMs = stacks.length === 0 && frozenMs > 0 ? 0 : Math.max(0, durationMs - frozenMs);
@@ -199,14 +202,9 @@ export class StallWatch implements Startable, Contentions {
     if (frozenMs > 0) add([noteFrame(SUSPENDED)], durationMs - ranMs);
     else if (stacks.length === 0) add([noteFrame('(stack not recorded)')], durationMs);
     const sorted = parts.samples().toSorted((a, b) => (b.values[0] ?? 0) - (a.values[0] ?? 0));
-    for (const [
-      i,
-      {
-        stack,
-        values: [ms = 0],
-      },
-    ] of sorted.entries()) {
-      this.#totals.add({ stack, values: [i === 0 ? 1 : 0, Math.round(ms * 1e6)], labels: { thread: OWN_THREAD } });
+    for (const [i, { stack, values }] of sorted.entries()) {
+      const ns = Math.round((values[0] ?? 0) * 1e6);
+      this.#totals.add({ stack, values: [i === 0 ? 1 : 0, ns], labels: { thread: OWN_THREAD } });
     }
     const isSuspended = ranMs < durationMs / 2;
     const stack = sorted.find((sample) => sample.stack[0]?.functionName !== SUSPENDED)?.stack ?? [];
@@ -224,7 +222,7 @@ export class StallWatch implements Startable, Contentions {
   #fail(reason: string): void {
     if (this.#failure === reason) return;
     this.#failure = reason;
-    this.#deps.logger.faults?.set(this, 'the stacks of stalls may be missing until the agent restarts');
+    this.#deps.logger.faults?.set(this, 'the stacks of stalls may be missing; the log has the reason');
     this.#deps.logger.warn('failed to record the stacks of event loop stalls', { error: reason });
   }
 }

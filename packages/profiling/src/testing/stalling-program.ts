@@ -11,26 +11,29 @@ const logger = new RecordingLogger();
 const profiler = createProfiler({ ...(JSON.parse(options) as object), logger });
 
 const STALLS: Readonly<Record<string, () => unknown>> = {
+  // It waits inside the loop, which spares the CPU of the tests.
   loop: function spin(): void {
-    for (;;);
+    for (const cell = new Int32Array(new SharedArrayBuffer(4)); ; ) Atomics.wait(cell, 0, 0, 50); // spin
   },
+  // The child ends when the test closes the standard input.
   spawn: function awaitChild(): void {
-    // The child ends with its parent.
-    spawnSync('sh', ['-c', 'while kill -0 $PPID; do sleep 0.2; done']);
+    spawnSync('cat', { stdio: 'inherit' }); // awaitChild
   },
   exec: function callChild(): void {
-    execFileSync('sleep', ['1.5']);
+    execFileSync('sleep', ['2']); // callChild
   },
-  suspend: () =>
-    new Promise((resolve) => {
-      const worker = `require('node:child_process').spawnSync('sh', ['-c', 'kill -STOP $PPID; sleep 2; kill -CONT $PPID'])`;
-      new Worker(worker, { eval: true }).on('exit', resolve);
-    }),
+  suspend: function innocent(): void {
+    spawnSync('sh', ['-c', 'kill -STOP $PPID; sleep 3; kill -CONT $PPID']);
+  },
 };
 
 // A thread that ends during a stall makes the inspector send messages of its own.
 await once(new Worker('setTimeout(() => {}, 800)', { eval: true }), 'online');
-await STALLS[kind]?.();
+// A first stall ensures that the watching thread runs, because the profile waits for its answer.
+execFileSync('sleep', ['1']);
+await profiler.lookup('block');
+const earlier = logger.lines.length;
+STALLS[kind]?.();
 const block = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
 await profiler.close();
-process.stdout.write(JSON.stringify({ block, records: logger.lines }));
+process.stdout.write(JSON.stringify({ block, records: logger.lines.slice(earlier) }));

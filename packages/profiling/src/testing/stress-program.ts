@@ -4,6 +4,7 @@ import { isSteppeError } from '@steppe/values';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { pbkdf2Sync } from 'node:crypto';
 import { writeSync } from 'node:fs';
+import { finished } from 'node:stream/promises';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { runInThisContext } from 'node:vm';
 import { isMainThread, Worker, workerData } from 'node:worker_threads';
@@ -69,6 +70,10 @@ const BACKGROUND: Readonly<Record<string, () => Promise<unknown>>> = {
   past: () => profiler.past(1_000),
   allocs: () => profiler.lookup('allocs', { deltaSeconds: 1 }),
   lookup: () => profiler.lookup(pick(profiler.names), { debug: below(3), gc: below(2) }),
+  snapshot: async () => {
+    // A snapshot takes a second, which would leave little time for other steps.
+    if (below(4) === 0) await finished((await profiler.heapSnapshot()).resume());
+  },
   abort: () => profiler.profile({ seconds: 1, signal: AbortSignal.timeout(below(200)) }).catch(() => undefined),
   thread: async () => {
     const thread = startThread();

@@ -7,7 +7,7 @@ import {
   type StallReport,
 } from '@steppe/agent-core/internal';
 import { parseServerMember, type Membership } from '@steppe/gossip';
-import { apiError, type Reply } from '@steppe/http';
+import { apiError, Query, type Destination, type Reply } from '@steppe/http';
 import type { ApiCall } from '@steppe/http/internal';
 import { nodeKeyOf, rpcEndpoint, type ReverseSessions, type RpcContribution, type RpcIdentity } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
@@ -71,6 +71,12 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
     return this.#find(agent) !== undefined;
   }
 
+  /** A field for a message about the missed heartbeats of a node, if that node is stuck. */
+  causeOfSilence(nodeId: string): { readonly cause: string } | undefined {
+    const stall = this.#find(nodeId);
+    return stall && { cause: `the node's agent has been stalled for ${Math.round(stall.stalledMs / 1_000)}s` };
+  }
+
   /** The address of a stalled server with this UUID or member name, although gossip may have declared it failed. */
   findServer(id: string): string | undefined {
     const address = this.#addressOf(id);
@@ -92,7 +98,21 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
     return null;
   }
 
-  async guard(agent: string, call: ApiCall, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply> {
+  guard(call: ApiCall, to: Destination, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply> {
+    const agent = this.#agentOf(call, to);
+    return agent === undefined ? send(call.signal) : this.#guard(agent, call, send);
+  }
+
+  /** The agent that a request is meant for. One for the leader or another region has none, since other servers can take it. */
+  #agentOf({ url }: ApiCall, to: Destination): string | undefined {
+    if (to.kind === 'node') return to.nodeId;
+    if (to.kind !== 'server' || to.instead !== undefined || !url.includes('?')) return undefined;
+    const query = new Query(url.slice(url.indexOf('?') + 1));
+    // A server that only passes a request on to a node must not answer it with its own stack.
+    return query.get('node_id') || query.get('client_id') || (query.get('server_id') === '' ? undefined : to.address);
+  }
+
+  async #guard(agent: string, call: ApiCall, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply> {
     const isRead = call.method === 'GET';
     const wantsStack = isRead && asksForStack(call.url);
     const known = this.#find(agent);
