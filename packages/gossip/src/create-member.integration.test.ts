@@ -32,7 +32,7 @@ describe.each([
   ['gossipModule', startInContainer],
 ])('%s', (_, create) => {
   async function start(options: GossipPoolOptions = {}): Promise<PoolMember> {
-    const member = await create({ timing, ...options });
+    const member = await create({ timing, onError: () => undefined, ...options });
     members.push(member);
     return member;
   }
@@ -64,6 +64,17 @@ describe.each([
     await eventually(() => expect(missed).toBeGreaterThan(0));
   });
 
+  test('losses that have no listener are an error, once', async () => {
+    const onError = jest.fn();
+    const member = await start({ onError });
+    await start({ join: [member.address] });
+    for (let i = 0; i < 600; i += 1) member.send('invalidate');
+    await member.stop();
+    expect(onError.mock.calls).toMatchObject([
+      [{ code: 'GOSSIP_EVENTS_LOST', message: expect.stringContaining('onDroppedEvents') }],
+    ]);
+  });
+
   test('a join with the wrong key fails and names the address', async () => {
     const first = await start({ encryptKey: keyOf(1) });
     await expect(start({ encryptKey: keyOf(2), join: [first.address] })).rejects.toMatchObject({
@@ -74,7 +85,8 @@ describe.each([
 
   test('the exception of a listener becomes a process warning with its stack, and later listeners run', async () => {
     const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-    const member = await start();
+    const member = await create({});
+    members.push(member);
     const later = jest.fn();
     member.on('greeting', function brokenListener() {
       throw new Error('oops');
@@ -235,6 +247,19 @@ describe('in a container', () => {
     await lifecycle.start();
     await lifecycle.stop();
     await eventually(() => expect(seed.members().find(({ name }) => name === 'birch')?.status).toBe(status));
+  });
+
+  test('an event arrives although the lifecycle stops right after it was sent', async () => {
+    const seed = await createMember({ timing });
+    members.push(seed);
+    const listener = jest.fn();
+    seed.on('farewell', listener);
+    const container = wire({ timing, join: [seed.address] });
+    const lifecycle = createLifecycle(container);
+    await lifecycle.start();
+    container.get(PoolMember).send('farewell');
+    await lifecycle.stop();
+    expect(listener).toHaveBeenCalledTimes(1);
   });
 
   test('the stop of the lifecycle ends the wait for a seed', async () => {

@@ -12,6 +12,8 @@ export type GossipErrorDetail =
   | { readonly code: 'GOSSIP_JOIN_FAILED' }
   /** The pool knows this member's name at another `address`. If that member has failed, the name becomes free later. */
   | { readonly code: 'GOSSIP_NAME_TAKEN'; readonly member: string; readonly address: string; readonly isAlive: boolean }
+  /** Events were lost, and the member has no listener for such reports. */
+  | { readonly code: 'GOSSIP_EVENTS_LOST' }
   /** A key operation failed on some members. Message: `<n>/<total> nodes reported failure`. */
   | { readonly code: 'KEYRING_OPERATION_FAILED'; readonly failed: number; readonly total: number }
   /** The guard of the keyring refuses to give up a key. Message: its reason. */

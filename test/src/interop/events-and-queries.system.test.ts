@@ -46,13 +46,37 @@ describeWithSerf('events and queries with real serf agents', () => {
     }
   });
 
+  test('equal events of two members of Steppe reach both, and serf once', async () => {
+    const { a, s } = await pool();
+    const other = await SteppeMember.start('other');
+    started.add(other);
+    await other.join(a.host);
+    for (const { serf } of [s, other]) serf.userEvent('same', bytes('key'));
+    await eventually(() => expect(receivedBy(a, 'same')).toBe(1));
+    // The push/pull of serf replays the event without its sender.
+    for (const member of [s, other]) await member.join(a.host);
+    await s.serf.join([other.address]);
+    await eventually(() => expect([...s.userEvents(), ...other.userEvents()]).toEqual(Array(4).fill('same')));
+  });
+
+  test('a member that leaves hands its events over to serf, which sees it as left', async () => {
+    const { a, b, s } = await pool();
+    const dropped: number[] = [];
+    s.serf.onDroppedEvents(({ count }) => dropped.push(count));
+    // More than gossip can send during the departure.
+    for (let i = 0; i < 500; i += 1) s.serf.userEvent('last', Buffer.alloc(400, i));
+    await s.leave();
+    await allSee([a, b], { ...alive('r1', 'r2'), s: 'left' });
+    await eventually(() => expect([receivedBy(a, 'last'), receivedBy(b, 'last'), dropped]).toEqual([500, 500, []]));
+  });
+
   test('events before a join are replayed, or suppressed if old events are disabled', async () => {
     const { a, s } = await pool();
     await a.run('event', '-coalesce=false', 'deploy', 'v1');
     await eventually(() => expect(s.userEvents()).toEqual(['deploy']));
     const [eager, late] = [await SteppeMember.start('eager'), await SteppeMember.start('late')];
     for (const member of [eager, late]) started.add(member);
-    await eager.join(a.host);
+    await eager.serf.join([{ host: a.host, port: s.address.port }], { ignoreOldEvents: false });
     await late.serf.join([{ host: a.host, port: s.address.port }], { ignoreOldEvents: true });
     await eventually(() => expect(eager.userEvents()).toEqual(['deploy']));
     s.serf.userEvent('marker', bytes(''));
@@ -70,7 +94,7 @@ describeWithSerf('events and queries with real serf agents', () => {
     expect(a.program.output).not.toContain('Failed to decode');
     let missed = 0;
     late.serf.onMissedEvents(({ count }) => (missed += count));
-    await late.join(a.host);
+    await late.serf.join([{ host: a.host, port: s.address.port }], { ignoreOldEvents: false });
     await eventually(() => expect(missed).toBe(600 - 512));
   });
 

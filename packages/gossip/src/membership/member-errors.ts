@@ -1,12 +1,13 @@
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { LRUCache } from '@steppe/values/internal';
 import { inspect } from 'node:util';
+import type { GossipError } from '../errors.js';
 
 /** Brings the errors of a member to its application: as the failure of a join, or else to `onError`. */
 export class MemberErrors {
   readonly #onError: (error: unknown) => unknown;
   readonly #joins = new Set<{ conflict?: unknown }>();
-  /** Every push/pull repeats a conflict. */
+  /** Every push/pull repeats a conflict, and losses can go on for long. */
   readonly #reported = new LRUCache<string, true>({ max: 64 });
 
   constructor(onError: (error: unknown) => unknown = warn) {
@@ -16,7 +17,10 @@ export class MemberErrors {
   report(error: unknown): void {
     if (isSteppeError(error, 'GOSSIP_NAME_TAKEN')) {
       for (const join of this.#joins) join.conflict = error;
-      if (this.#joins.size > 0 || this.#reported.has(error.message)) return;
+      if (this.#joins.size > 0) return;
+    }
+    if (isMemberProblem(error)) {
+      if (this.#reported.has(error.message)) return;
       this.#reported.set(error.message, true);
     }
     void this.#deliver(error);
@@ -42,8 +46,11 @@ export class MemberErrors {
   }
 }
 
+const isMemberProblem = (error: unknown): error is GossipError =>
+  isSteppeError(error, 'GOSSIP_NAME_TAKEN') || isSteppeError(error, 'GOSSIP_EVENTS_LOST');
+
 function warn(error: unknown): void {
   const type = 'GossipWarning';
-  if (isSteppeError(error, 'GOSSIP_NAME_TAKEN')) process.emitWarning(error.message, { type, code: error.code });
+  if (isMemberProblem(error)) process.emitWarning(error.message, { type, code: error.code });
   else process.emitWarning(`a listener failed: ${errorMessage(error)}`, { type, detail: inspect(error) });
 }

@@ -1,5 +1,6 @@
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import { gossipError } from '../errors.js';
 import type { EventLoss } from './serf-event.js';
 
 /** Minimum time between two reports, so that a cache is not flushed for each lost event. */
@@ -13,6 +14,7 @@ export interface LossReportsDeps {
 
 /** Tells listeners about lost events: the first loss at once, later ones in sums. */
 export class LossReports {
+  readonly #method: string;
   readonly #deps: LossReportsDeps;
   readonly #listeners = new Set<(loss: EventLoss) => void>();
   #count = 0;
@@ -20,7 +22,9 @@ export class LossReports {
   #reportedAt = Number.NEGATIVE_INFINITY;
   #isStopped = false;
 
-  constructor(deps: LossReportsDeps) {
+  /** @param method - through which programs subscribe */
+  constructor(method: string, deps: LossReportsDeps) {
+    this.#method = method;
     this.#deps = deps;
   }
 
@@ -31,7 +35,7 @@ export class LossReports {
 
   /** @param count - 0 if events may have been lost, but none is known */
   add(count: number): void {
-    if (this.#isStopped || this.#listeners.size === 0) return;
+    if (this.#isStopped) return;
     const { clock } = this.#deps;
     this.#count += count;
     this.#timer ??= clock.setTimer(Math.max(0, this.#reportedAt + INTERVAL_MS - clock.monotonic()), () =>
@@ -51,6 +55,11 @@ export class LossReports {
     this.#timer = undefined;
     this.#count = 0;
     this.#reportedAt = this.#deps.clock.monotonic();
+    if (this.#listeners.size === 0 && loss.count > 0) {
+      const message = `events have been lost; subscribe with ${this.#method} to learn of each loss`;
+      this.#deps.logger.warn(message, loss);
+      this.#deps.onError?.(gossipError({ code: 'GOSSIP_EVENTS_LOST' }, message));
+    }
     for (const listener of this.#listeners) {
       try {
         listener(loss);

@@ -95,7 +95,11 @@ test('a partition that outlasts the fingerprints is reported as a possible loss'
 
 test('a member that restarts from its snapshot is told what it has missed since', async () => {
   const stores = new Map(['n0', 'n1'].map((name) => [name, new MemorySnapshotStore()]));
-  await start({ size: 2, snapshotStore: (name) => stores.get(name) as MemorySnapshotStore });
+  await start({
+    size: 2,
+    options: { ignoreOldEvents: false },
+    snapshotStore: (name) => stores.get(name) as MemorySnapshotStore,
+  });
   await send(['n0'], 10, 1_000);
   const { host } = cluster.member('n1');
   await cluster.kill('n1');
@@ -117,7 +121,7 @@ test('a join that ignores old events causes no report', async () => {
   expect(reports.get('late')).toEqual([]);
 });
 
-test('a sender is told when its queue drops events, but not when it stops', async () => {
+test('a sender is told when its queue drops events, and of the rest when it stops', async () => {
   await start({ size: 2, options: { maxQueueDepth: 100 } });
   const dropped: number[] = [];
   cluster.serf('n0').onDroppedEvents(({ count }) => dropped.push(count));
@@ -126,5 +130,5 @@ test('a sender is told when its queue drops events, but not when it stops', asyn
   expect(dropped).toEqual([30]);
   await cluster.kill('n0');
   await cluster.clock.advance(5_000);
-  expect(dropped).toEqual([30]);
+  expect(dropped).toEqual([30, 100]);
 });

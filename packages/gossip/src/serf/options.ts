@@ -52,7 +52,7 @@ export interface SerfOptions extends Partial<SerfTiming> {
   readonly resolveNameConflicts?: boolean;
   /** Rejoins the pool of the snapshot even after a deliberate departure. Default: no. */
   readonly rejoinAfterLeave?: boolean;
-  /** Skips the events from before this member was created, and from before a join that it makes alone. Default: no. */
+  /** Skips the events from before this member was created, and from before its first join. Default: yes. */
   readonly ignoreOldEvents?: boolean;
 }
 

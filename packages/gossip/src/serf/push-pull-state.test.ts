@@ -5,6 +5,7 @@ import { decodeSerfMessage, encodeSerfMessage } from '../wire/serf-codec.js';
 import type { SerfPushPull } from '../wire/serf-message.js';
 import { Intents } from './intents.js';
 import { LamportClock } from './lamport-clock.js';
+import { MemberRuns } from './member-runs.js';
 import { MemberTable } from './member-table.js';
 import { PushPullState } from './push-pull-state.js';
 import { memberOf } from './testing/member-of.js';
@@ -29,16 +30,18 @@ function newState() {
     },
   );
   const userEvents = new UserEvents(
-    { maxBytes: 512 },
+    { maxBytes: 512, run: 7 },
     {
       ...common,
       lamport: eventClock,
       broadcast: (bytes) => void sent.push(bytes),
+      onDropped: () => undefined,
       onMissed: () => undefined,
       emit: ({ name }) => void heard.push(name),
     },
   );
-  const state = new PushPullState({ ...common, table, intents, userEvents, memberClock, eventClock, queryClock });
+  const runs = new MemberRuns('self', { table, clock, onRestart: () => undefined, onOwnRestart: () => undefined });
+  const state = new PushPullState({ ...common, table, intents, userEvents, runs, memberClock, eventClock, queryClock });
   return { state, table, userEvents, heard, sent, logger, memberClock, eventClock, queryClock };
 }
 
@@ -78,7 +81,8 @@ describe('PushPullState', () => {
         ['b', 4],
       ]),
       leftMembers: ['b'],
-      events: [{ lTime: 1, ageMs: 0, events: [{ name: 'deploy', payload: expect.anything() }] }],
+      runs: new Map([['self', expect.any(Number)]]),
+      events: [{ lTime: 1, ageMs: 0, events: [{ name: 'deploy', payload: expect.anything(), run: 7, ageMs: 0 }] }],
     });
   });
 
@@ -141,13 +145,16 @@ describe('PushPullState', () => {
 
 test('a newcomer that ignores old events waits for the first state, or for the end of its join', async () => {
   const { state, table } = newState();
-  jest.spyOn(table, 'size', 'get').mockReturnValue(1);
+  const size = jest.spyOn(table, 'size', 'get').mockReturnValue(1);
   const waits: boolean[] = [];
   await state.runIgnoringOldEvents(async () => void waits.push(state.awaitsFirstState));
   waits.push(state.awaitsFirstState);
   await state.runIgnoringOldEvents(async () => {
+    state.merge(state.local(), { join: true });
+    waits.push(state.awaitsFirstState);
+    size.mockReturnValue(2);
     state.merge(peerState(), { join: true });
     waits.push(state.awaitsFirstState);
   });
-  expect(waits).toEqual([true, false, false]);
+  expect(waits).toEqual([true, false, true, false]);
 });

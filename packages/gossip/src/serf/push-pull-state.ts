@@ -4,6 +4,7 @@ import { decodeSerfMessage, encodeSerfMessage } from '../wire/serf-codec.js';
 import type { SerfPushPull } from '../wire/serf-message.js';
 import type { Intents } from './intents.js';
 import type { LamportClock } from './lamport-clock.js';
+import type { MemberRuns } from './member-runs.js';
 import type { MemberTable } from './member-table.js';
 import type { UserEvents } from './user-events.js';
 
@@ -16,6 +17,7 @@ export interface PushPullStateDeps {
   readonly table: MemberTable;
   readonly intents: Intents;
   readonly userEvents: UserEvents;
+  readonly runs: MemberRuns;
   readonly memberClock: LamportClock;
   readonly eventClock: LamportClock;
   readonly queryClock: LamportClock;
@@ -28,31 +30,37 @@ export class PushPullState {
   readonly #deps: PushPullStateDeps;
   /** Number of running joins that ignore old events. */
   #ignoringOld = 0;
-  #awaitsFirstState = false;
+  #isNewcomer = true;
+  /** Only the first reply to a join is old as a whole. A slow seed replies when the member is already in the pool. */
+  #isNextReplyOld = false;
 
   constructor(deps: PushPullStateDeps) {
     this.#deps = deps;
   }
 
+  /** Whether this member has never had the state of another. One that has reaped all its peers is no newcomer. */
+  get isNewcomer(): boolean {
+    return this.#isNewcomer;
+  }
+
   /** Whether a newcomer cannot yet tell old events from new ones. The gossip of its seed can overtake the reply to its join. */
   get awaitsFirstState(): boolean {
-    return this.#awaitsFirstState;
+    return this.#isNewcomer && this.#ignoringOld > 0;
   }
 
   /** Runs a join during which events that the pool had before are ignored. */
   async runIgnoringOldEvents<T>(join: () => Promise<T>): Promise<T> {
     this.#ignoringOld += 1;
-    this.#awaitsFirstState ||= this.#deps.table.size === 1;
+    this.#isNextReplyOld = true;
     try {
       return await join();
     } finally {
       this.#ignoringOld -= 1;
-      this.#awaitsFirstState &&= this.#ignoringOld > 0;
     }
   }
 
   local(): Uint8Array {
-    const { table, userEvents, memberClock, eventClock, queryClock } = this.#deps;
+    const { table, userEvents, runs, memberClock, eventClock, queryClock } = this.#deps;
     const statusLTimes = new Map<string, number>();
     const leftMembers: string[] = [];
     for (const { member, statusTime } of table.records()) {
@@ -71,6 +79,7 @@ export class PushPullState {
       leftMembers,
       events: userEvents.recent(),
       expiredEvents: userEvents.expired(),
+      runs: runs.entries,
     });
     if (bytes.length > WARN_BYTES)
       this.#deps.logger.warn('push/pull state is close to the size limit of peers', { bytes: bytes.length });
@@ -88,15 +97,21 @@ export class PushPullState {
       this.#refuse('lamport-jump');
       return;
     }
-    const { intents, userEvents } = this.#deps;
+    const { table, intents, userEvents, runs } = this.#deps;
     const left = new Set(state.leftMembers);
     for (const [name, lTime] of state.statusLTimes) {
       if (left.has(name)) intents.mergeLeft(name, lTime);
       else intents.mergeMember(name, lTime);
     }
-    if (join && this.#ignoringOld > 0) userEvents.ignoreBefore(state.eventLTime);
-    this.#awaitsFirstState = false;
-    userEvents.replay(state.events, state.expiredEvents);
+    // A member that is among its own seeds learns nothing from itself.
+    if (table.size === 1) return;
+    const ignoresOld = join && this.#ignoringOld > 0;
+    const areOld = ignoresOld && this.#isNextReplyOld;
+    if (ignoresOld) userEvents.startAt(state.eventLTime);
+    if (areOld) this.#isNextReplyOld = false;
+    this.#isNewcomer = false;
+    userEvents.replay(state.events, state.expiredEvents, areOld);
+    if (state.runs !== undefined) runs.merge(state.runs);
   }
 
   /** The transmitted clocks are one above the last time used. */

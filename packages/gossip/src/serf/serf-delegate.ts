@@ -35,6 +35,11 @@ export interface SerfDelegateDeps {
   readonly coordinates: NodeCoordinates | undefined;
   readonly guard: MemberGuard | undefined;
   readonly emit: (event: MemberEvent) => void;
+  /**
+   * Called when a member has ended without a farewell, even if it counts as left because of an intent, and when a failed
+   * one returns: members behind a partition may have sent events and crashed meanwhile.
+   */
+  readonly onPossibleLoss: () => void;
   /** A member that returns within this time after a failure counts as flapping, in milliseconds. */
   readonly flapTimeoutMs: number;
   readonly logger: Logger;
@@ -99,14 +104,16 @@ export class SerfDelegate implements MemberlistDelegate {
   }
 
   onJoin(node: GossipNode): void {
-    const { table, emit, flapTimeoutMs, metrics } = this.#deps;
+    const { table, emit, flapTimeoutMs, metrics, onPossibleLoss } = this.#deps;
     const { event, failedForMs } = table.handleNodeJoined(memberOfNode(node));
     metrics.incrCounter(GOSSIP_METRICS.memberJoin);
     if (failedForMs !== undefined && failedForMs < flapTimeoutMs) metrics.incrCounter(GOSSIP_METRICS.memberFlap);
+    if (failedForMs !== undefined) onPossibleLoss();
     emit(event);
   }
 
-  onLeave({ name }: GossipNode): void {
+  onLeave({ name, state }: GossipNode): void {
+    if (state === 'dead') this.#deps.onPossibleLoss();
     const event = this.#deps.table.nodeLeft(name);
     if (event === undefined) return;
     const isFailure = event.type === 'member-failed';

@@ -2,19 +2,18 @@ import type { Clock, Logger, Metrics, Random } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import { NodeCoordinates } from '../coordinate/node-coordinates.js';
 import type { LocalKeyring } from '../keyring/local-keyring.js';
-import type { BroadcastOutcome } from '../memberlist/broadcast-queue.js';
 import { Memberlist } from '../memberlist/memberlist.js';
 import { SnapshotFile } from '../snapshot/snapshot-file.js';
 import type { SnapshotStore } from '../snapshot/snapshot-store.js';
 import type { Transport } from '../transport/transport.js';
 import type { PacketCodec } from '../wire/packet-codec.js';
-import { Absences } from './absences.js';
 import { EventHub } from './event-hub.js';
 import { Intents } from './intents.js';
 import { InternalQueries } from './internal-queries.js';
 import { KeyQueries } from './key-queries.js';
 import { LamportClock } from './lamport-clock.js';
 import { LossReports } from './loss-reports.js';
+import { MemberRuns } from './member-runs.js';
 import { MemberTable } from './member-table.js';
 import { NameConflict } from './name-conflict.js';
 import { SERF_TIMING, type SerfOptions, type SerfTiming } from './options.js';
@@ -74,6 +73,10 @@ export interface SerfHooks {
   readonly meta: () => Uint8Array;
   /** Called when the pool has assigned this member's name to another one. */
   readonly onNameLost: () => void;
+  /** Called when the pool must learn that this member has restarted without leaving. */
+  readonly onOwnRestart: () => void;
+  /** Called for own events that may not reach the other members. */
+  readonly onDropped: (count: number) => void;
 }
 
 /** Minimum overhead of a serf message in a datagram: compound and length fields, type byte, encryption. */
@@ -114,16 +117,14 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
       },
     );
 
-  const missedEvents = new LossReports({ ...shared, onError: deps.onError });
-  const droppedEvents = new LossReports({ ...shared, onError: deps.onError });
-  const absences = new Absences({ eventClock, onLongAbsence: () => missedEvents.add(0) });
-  const countDropped = (outcome: BroadcastOutcome): void => {
-    if (outcome === 'dropped') droppedEvents.add(1);
-  };
+  const missedEvents = new LossReports('onMissedEvents', { ...shared, onError: deps.onError });
+  const droppedEvents = new LossReports('onDroppedEvents', { ...shared, onError: deps.onError });
+  const reportPossibleLoss = (): void => missedEvents.add(0);
+  const runs = new MemberRuns(name, { table, clock, onRestart: reportPossibleLoss, onOwnRestart: hooks.onOwnRestart });
 
   const emit = (event: MemberEvent): void => {
-    absences.observe(event);
     for (const { name: member, address, port } of event.members) {
+      if (event.type === 'member-leave' || event.type === 'member-reap') runs.forget(member);
       if (event.type === 'member-join') snapshot?.recordAlive(member, { host: address, port });
       else if (event.type === 'member-leave') snapshot?.recordGone(member);
       else if (event.type === 'member-reap') {
@@ -141,12 +142,13 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     { ...shared, lamport: memberClock, table, emit, broadcast: (bytes) => broadcasts.enqueue('intent', bytes) },
   );
   const userEvents = new UserEvents(
-    { maxBytes: timing.userEventMaxBytes, ignoresOld: options.ignoreOldEvents === true },
+    { maxBytes: timing.userEventMaxBytes, run: runs.own, ignoresOld: options.ignoreOldEvents !== false },
     {
       ...shared,
       lamport: eventClock,
       emit: (event) => hub.emit(event),
-      broadcast: (bytes, origin) => broadcasts.enqueue('event', bytes, origin === 'own' ? countDropped : undefined),
+      broadcast: (bytes, onDone) => broadcasts.enqueue('event', bytes, onDone),
+      onDropped: hooks.onDropped,
       onMissed: (count) => missedEvents.add(count),
     },
   );
@@ -177,7 +179,16 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     gossipIntervalMs,
     timeoutMult: timing.queryTimeoutMult,
   });
-  const pushPull = new PushPullState({ ...shared, table, intents, userEvents, memberClock, eventClock, queryClock });
+  const pushPull = new PushPullState({
+    ...shared,
+    table,
+    intents,
+    userEvents,
+    runs,
+    memberClock,
+    eventClock,
+    queryClock,
+  });
   const conflict = new NameConflict(
     {
       name,
@@ -213,6 +224,7 @@ export function assembleSerf(options: SerfOptions, deps: SerfDeps, hooks: SerfHo
     coordinates,
     guard: memberGuard,
     emit,
+    onPossibleLoss: reportPossibleLoss,
     flapTimeoutMs: timing.flapTimeoutMs,
   });
   const memberlist: Memberlist = new Memberlist(options.memberlist, { ...deps, delegate });

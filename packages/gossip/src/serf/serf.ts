@@ -1,5 +1,6 @@
 import type { Member } from '@steppe/values/internal';
 import { Deferred, sleep } from '@steppe/runtime';
+import { raceDeadline } from '@steppe/runtime/internal';
 import type { Coordinate } from '../coordinate/coordinate.js';
 import { gossipError } from '../errors.js';
 import type { StartOptions } from '../memberlist/memberlist.js';
@@ -23,7 +24,7 @@ export interface SerfStartOptions extends StartOptions {
 }
 
 export interface SerfJoinOptions {
-  /** Whether to ignore events that the pool had before the join. Default: the member's option, while it is alone. */
+  /** Whether to ignore events that the pool had before the join. Default: the member's option, in its first join. */
   readonly ignoreOldEvents?: boolean;
   /** Aborts the remaining attempts. */
   readonly signal?: AbortSignal;
@@ -34,6 +35,9 @@ export interface SerfJoinResult {
   readonly joined: number;
   readonly failures: readonly { readonly address: GossipAddress; readonly error: Error }[];
 }
+
+/** Number of members that get an urgent push/pull. They spread its news with their regular ones. */
+const URGENT_PEERS = 3;
 
 /**
  * One member of a gossip pool, compatible with hashicorp/serf. Provides the member list, events and queries to the
@@ -62,7 +66,12 @@ export class Serf {
     this.#periodic = new Periodic(deps);
     this.#parts = assembleSerf(options, deps, {
       meta: () => this.#meta,
-      onNameLost: () => void this.stop(),
+      onNameLost: () => {
+        this.#parts.missedEvents.add(0);
+        void this.stop();
+      },
+      onOwnRestart: () => void this.#pushState(),
+      onDropped: (count) => this.#reportDropped(count),
     });
   }
 
@@ -106,10 +115,14 @@ export class Serf {
     if (this.#state === 'stopped') return;
     this.#state = 'stopped';
     const { queries, intents, broadcasts, hub, memberlist, snapshot, missedEvents, droppedEvents } = this.#parts;
+    const { userEvents, table } = this.#parts;
     this.#stopping.abort(notRunning());
     this.#periodic.stop();
     queries.stop();
     intents.stop();
+    userEvents.giveUpBefore(Number.POSITIVE_INFINITY);
+    // A failed member may only be cut off, and can no longer catch up with this one.
+    if (userEvents.hasSent && table.count('failed') > 0) droppedEvents.add(0);
     missedEvents.stop();
     droppedEvents.stop();
     broadcasts.clear();
@@ -130,9 +143,10 @@ export class Serf {
     { ignoreOldEvents, signal }: SerfJoinOptions = {},
   ): Promise<SerfJoinResult> {
     this.#mustRun();
-    const { memberlist, pushPull, intents, table } = this.#parts;
+    const { memberlist, pushPull, intents, userEvents } = this.#parts;
+    if (ignoreOldEvents === false) userEvents.acceptOld();
     // A member of the pool needs the replay, which has the events that it has missed.
-    const ignores = ignoreOldEvents ?? (this.#options.ignoreOldEvents === true && table.size === 1);
+    const ignores = ignoreOldEvents ?? (this.#options.ignoreOldEvents !== false && pushPull.isNewcomer);
     const join = () => memberlist.join(addresses, signal === undefined ? {} : { signal });
     const outcomes = await (ignores ? pushPull.runIgnoringOldEvents(join) : join());
     const failures = outcomes.flatMap(({ address, error }) => (error === undefined ? [] : [{ address, error }]));
@@ -142,9 +156,9 @@ export class Serf {
   }
 
   /**
-   * Leaves the pool: other members see this one as leaving, then left, but never failed. Resolves when it can be
-   * stopped with {@link stop}; until then, it keeps answering. Gives up what cannot be announced in time. Further calls
-   * wait for the same departure.
+   * Hands its events over, and leaves the pool: other members see this one as leaving, then left, but never failed.
+   * Resolves when it can be stopped with {@link stop}; until then, it keeps answering. Gives up what cannot be announced
+   * in time. Further calls wait for the same departure.
    * @throws SERF_NOT_RUNNING
    */
   leave(): Promise<void> {
@@ -229,7 +243,7 @@ export class Serf {
 
   /**
    * Subscribes to reports that user events will never reach this member, so that what depends on them can be reloaded.
-   * Called at most once a second.
+   * Failures of members and their returns are reported too, with the count 0. Called at most once a second.
    * @returns a function that unsubscribes it
    */
   onMissedEvents(listener: (loss: EventLoss) => void): () => void {
@@ -237,8 +251,8 @@ export class Serf {
   }
 
   /**
-   * Subscribes to reports that this member's own user events were dropped from its queue before they were sent often
-   * enough. Called at most once a second.
+   * Subscribes to reports that this member's own user events may not reach the others, because it has sent too many at
+   * once or has stopped. Called at most once a second, and at the stop.
    * @returns a function that unsubscribes it
    */
   onDroppedEvents(listener: (loss: EventLoss) => void): () => void {
@@ -300,7 +314,7 @@ export class Serf {
     memberClock.witness(clock);
     parts.eventClock.witness(eventClock);
     parts.queryClock.witness(queryClock);
-    userEvents.ignoreBefore(eventClock + 1);
+    userEvents.startAt(eventClock + 1);
     queryHandler.ignoreBefore(queryClock + 1);
   }
 
@@ -334,10 +348,50 @@ export class Serf {
     const { snapshot, intents, memberlist, timing, table } = this.#parts;
     snapshot?.leave();
     const isAlone = table.liveCount() <= 1;
-    await this.#spread(intents.announceLeave());
+    await Promise.all([this.#spread(intents.announceLeave()), this.#handOverEvents()]);
     if (this.#state === 'leaving') await memberlist.leave({ timeoutMs: timing.broadcastTimeoutMs });
-    if (!isAlone) await this.#pause(timing.leavePropagateDelayMs);
+    if (!isAlone) {
+      // Members that leave at the same time may have handed their events to this one meanwhile.
+      const [isHandedOver] = await Promise.all([this.#handOverEvents(), this.#pause(timing.leavePropagateDelayMs)]);
+      if (!isHandedOver) this.#reportDropped(0);
+    }
     if (this.#state === 'leaving') this.#state = 'left';
+  }
+
+  /** @returns whether a member that stays has the events of this one, or the pool has had none */
+  async #handOverEvents(): Promise<boolean> {
+    const { eventClock, userEvents } = this.#parts;
+    if (eventClock.time === 1) return true;
+    const isTaken = await this.#pushState();
+    if (isTaken) userEvents.confirmAll();
+    return isTaken;
+  }
+
+  /** Exchanges state with a few live members. @returns whether one that has not left has answered in time */
+  #pushState(): Promise<boolean> {
+    const { table, timing } = this.#parts;
+    const { clock, random } = this.#deps;
+    const peers = this.#others().filter(({ status }) => status === 'alive');
+    const chosen = Array.from({ length: URGENT_PEERS }, () => peers.splice(random.next() * peers.length, 1)).flat();
+    const push = async ({ name, address: host, port }: Member): Promise<void> => {
+      await this.#exchange({ host, port });
+      if (table.get(name)?.member.status === 'left') throw new Error(`${name} has left`);
+    };
+    const deadline = { clock, timeoutMs: timing.broadcastTimeoutMs, reason: () => new Error('no member has answered') };
+    return raceDeadline(deadline, () => Promise.any(chosen.map(push))).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  /** A member without a pool has nobody who could miss its events. */
+  #reportDropped(count: number): void {
+    if (this.#others().some(({ status }) => status === 'alive' || status === 'failed'))
+      this.#parts.droppedEvents.add(count);
+  }
+
+  #others(): Member[] {
+    return this.members().filter(({ name }) => name !== this.#options.memberlist.name);
   }
 
   /**

@@ -12,11 +12,12 @@ function newUserEvents(maxBytes = 512) {
   const sent: Uint8Array[] = [];
   const heard: UserEvent[] = [];
   const events = new UserEvents(
-    { maxBytes },
+    { maxBytes, run: 7 },
     {
       lamport,
       clock: new SimClock(),
       broadcast: (bytes) => void sent.push(bytes),
+      onDropped: () => undefined,
       onMissed: () => undefined,
       emit: (event) => void heard.push(event),
       logger: new RecordingLogger(),
@@ -66,6 +67,31 @@ describe('UserEvents', () => {
     expect(heard).toHaveLength(2);
   });
 
+  test('distinguishes equal events by their sender, also from a sender without a run', () => {
+    const { events, heard } = newUserEvents();
+    const event = message(4, 'deploy');
+    for (const each of [{ ...event, run: 8 }, { ...event, run: 9 }, event, { ...event, run: 8 }, event])
+      events.receive(each, RAW);
+    expect(heard).toHaveLength(3);
+  });
+
+  test('takes an event that serf replays without its run for one of the equal events', () => {
+    const { events, heard } = newUserEvents();
+    const replayOfSerf = () => events.replay([{ lTime: 4, events: [{ name: 'deploy', payload: new Uint8Array() }] }]);
+    replayOfSerf();
+    events.receive({ ...message(4, 'deploy'), run: 8 }, RAW);
+    expect(heard).toHaveLength(1);
+    events.receive({ ...message(4, 'deploy'), run: 9 }, RAW);
+    replayOfSerf();
+    expect(heard).toHaveLength(2);
+  });
+
+  test('the run does not count towards the size limit', () => {
+    const { events, sent } = newUserEvents();
+    events.send('n', Buffer.alloc(481), { coalesce: false });
+    expect(sent[0]?.length).toBeGreaterThan(512);
+  });
+
   test("delivers a peer's remembered events once and does not forward them", () => {
     const [ours, theirs] = [newUserEvents(), newUserEvents()];
     theirs.events.receive(message(4, 'a'), RAW);
@@ -77,12 +103,13 @@ describe('UserEvents', () => {
     expect(ours.sent).toEqual([RAW]);
   });
 
-  test('ignores events before the minimum time', () => {
+  test('after a snapshot, skips the replayed events of its times, unless they were sent since', () => {
     const { events, heard } = newUserEvents();
-    events.ignoreBefore(5);
-    events.receive(message(4, 'old'), RAW);
-    events.receive(message(5, 'new'), RAW);
-    expect(heard.map(({ name }) => name)).toEqual(['new']);
+    events.startAt(5);
+    const slot = (lTime: number, name: string, age = {}) => ({ lTime, events: [{ name, payload: RAW, ...age }] });
+    events.replay([slot(2, 'old'), slot(3, 'old', { ageMs: 1 }), slot(4, 'lagging', { ageMs: 0 })]);
+    events.replay([slot(5, 'missed', { ageMs: 1 })]);
+    expect(heard.map(({ name }) => name)).toEqual(['lagging', 'missed']);
   });
 
   test('refuses an event with a time too far ahead, without advancing the clock', () => {

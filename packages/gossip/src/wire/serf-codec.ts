@@ -3,16 +3,17 @@ import { isIpBytes } from './ip-bytes.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import { FLAG_ACK, readQuery, writeQuery } from './query-codec.js';
+import { UNKNOWN_RUN } from './serf-message.js';
 import type {
   ConflictMember,
   CoordinateBlock,
-  EventFingerprint,
   EventSlot,
   JoinIntent,
   KeyResponse,
   LeaveIntent,
   QueryResponseMessage,
   RelayMessage,
+  ReplayedEvent,
   SerfMessage,
   SerfPushPull,
   UserEventMessage,
@@ -80,6 +81,9 @@ const STATUS = fieldName('Status');
 const STATUS_L_TIMES = fieldName('StatusLTimes');
 const STEPPE_AGE = fieldName('SteppeAge');
 const STEPPE_EXPIRED_EVENTS = fieldName('SteppeExpiredEvents');
+const STEPPE_EXPIRED_RUNS = fieldName('SteppeExpiredRuns');
+const STEPPE_RUN = fieldName('SteppeRun');
+const STEPPE_RUNS = fieldName('SteppeRuns');
 const TAGS = fieldName('Tags');
 const VEC = fieldName('Vec');
 const ZONE = fieldName('Zone');
@@ -106,8 +110,10 @@ export function encodeSerfMessage(message: SerfMessage): Uint8Array {
       writePushPull(message);
       break;
     case 'user-event':
-      writer.byte(SERF_TYPE.userEvent).map(4).raw(CC).bool(message.coalesce).raw(L_TIME).uint(message.lTime);
+      writer.byte(SERF_TYPE.userEvent).map(4 + countDefined(message.run));
+      writer.raw(CC).bool(message.coalesce).raw(L_TIME).uint(message.lTime);
       writer.raw(NAME).text(message.name).raw(PAYLOAD).bytesOrNil(message.payload);
+      writeOptional(STEPPE_RUN, message.run);
       break;
     case 'query':
       writer.byte(SERF_TYPE.query);
@@ -132,41 +138,46 @@ export function encodeSerfMessage(message: SerfMessage): Uint8Array {
 }
 
 function writePushPull(message: SerfPushPull): void {
-  const { expiredEvents = [] } = message;
-  writer.byte(SERF_TYPE.pushPull).map(expiredEvents.length > 0 ? 7 : 6);
+  const { expiredEvents = [], runs } = message;
+  writer.byte(SERF_TYPE.pushPull).map((expiredEvents.length > 0 ? 8 : 6) + countDefined(runs));
   writer.raw(EVENT_L_TIME).uint(message.eventLTime);
   writer.raw(EVENTS).array(message.events.length);
   for (const slot of message.events) writeEventSlot(slot);
   writer.raw(L_TIME).uint(message.lTime).raw(LEFT_MEMBERS).array(message.leftMembers.length);
   for (const name of message.leftMembers) writer.text(name);
-  writer.raw(QUERY_L_TIME).uint(message.queryLTime).raw(STATUS_L_TIMES).map(message.statusLTimes.size);
-  for (const [name, lTime] of message.statusLTimes) writer.text(name).uint(lTime);
+  writer.raw(QUERY_L_TIME).uint(message.queryLTime);
+  writeNumbersByName(STATUS_L_TIMES, message.statusLTimes);
+  if (runs !== undefined) writeNumbersByName(STEPPE_RUNS, runs);
   if (expiredEvents.length === 0) return;
   writer.raw(STEPPE_EXPIRED_EVENTS).array(2 * expiredEvents.length);
   for (const { lTime, hash } of expiredEvents) writer.uint(lTime).uint(hash);
-}
-
-/** Times and hashes alternate in one list. */
-function readFingerprints(reader: MsgpackReader): readonly EventFingerprint[] {
-  const numbers = readList(reader, () => reader.uint53());
-  if (numbers.length % 2 !== 0) reader.fail('malformed');
-  return Array.from({ length: numbers.length >> 1 }, (_, i) => ({
-    lTime: numbers[2 * i] as number,
-    hash: numbers[2 * i + 1] as number,
-  }));
+  writer.raw(STEPPE_EXPIRED_RUNS).array(expiredEvents.length);
+  for (const { run } of expiredEvents) writer.uint(run);
 }
 
 function writeEventSlot(slot: EventSlot): void {
-  writer
-    .map(slot.ageMs === undefined ? 2 : 3)
-    .raw(EVENTS)
-    .array(slot.events.length);
-  for (const { name, payload } of slot.events) {
-    writer.map(2).raw(NAME).text(name).raw(PAYLOAD).bytesOrNil(payload);
+  writer.map(2 + countDefined(slot.ageMs));
+  writer.raw(EVENTS).array(slot.events.length);
+  for (const { name, payload, ageMs, run } of slot.events) {
+    writer.map(2 + countDefined(ageMs) + countDefined(run));
+    writer.raw(NAME).text(name).raw(PAYLOAD).bytesOrNil(payload);
+    writeOptional(STEPPE_AGE, ageMs);
+    writeOptional(STEPPE_RUN, run);
   }
   writer.raw(L_TIME).uint(slot.lTime);
-  if (slot.ageMs !== undefined) writer.raw(STEPPE_AGE).uint(slot.ageMs);
+  writeOptional(STEPPE_AGE, slot.ageMs);
 }
+
+function writeNumbersByName(field: Uint8Array, numbers: ReadonlyMap<string, number>): void {
+  writer.raw(field).map(numbers.size);
+  for (const [name, number] of numbers) writer.text(name).uint(number);
+}
+
+function writeOptional(field: Uint8Array, value: number | undefined): void {
+  if (value !== undefined) writer.raw(field).uint(value);
+}
+
+const countDefined = (value: unknown): number => (value === undefined ? 0 : 1);
 
 const leaveReader = new StructReader<Draft<LeaveIntent>>(() => ({ type: 'leave', lTime: 0, node: '', prune: false }), {
   LTime: (draft, reader) => (draft.lTime = reader.uint53()),
@@ -179,9 +190,11 @@ const joinReader = new StructReader<Draft<JoinIntent>>(() => ({ type: 'join', lT
   Node: (draft, reader) => (draft.node = reader.text()),
 });
 
-const eventReader = new StructReader<Draft<EventSlot['events'][number]>>(() => ({ name: '', payload: NO_BYTES }), {
+const eventReader = new StructReader<Draft<ReplayedEvent>>(() => ({ name: '', payload: NO_BYTES }), {
   Name: (draft, reader) => (draft.name = reader.text()),
   Payload: (draft, reader) => (draft.payload = reader.bytes()),
+  SteppeAge: (draft, reader) => (draft.ageMs = reader.uint53()),
+  SteppeRun: (draft, reader) => (draft.run = reader.uint32()),
 });
 
 const eventSlotReader = new StructReader<Draft<EventSlot>>(() => ({ lTime: 0, events: [] }), {
@@ -190,7 +203,10 @@ const eventSlotReader = new StructReader<Draft<EventSlot>>(() => ({ lTime: 0, ev
   SteppeAge: (draft, reader) => (draft.ageMs = reader.uint53()),
 });
 
-const pushPullReader = new StructReader<Draft<SerfPushPull>>(
+/** In `hashes`, times and hashes alternate. The runs have their own list, because earlier releases read only that one. */
+type PushPullDraft = Draft<SerfPushPull> & { hashes?: readonly number[]; expiredRuns?: readonly number[] };
+
+const pushPullReader = new StructReader<PushPullDraft>(
   () => ({
     type: 'push-pull',
     lTime: 0,
@@ -202,14 +218,28 @@ const pushPullReader = new StructReader<Draft<SerfPushPull>>(
   }),
   {
     LTime: (draft, reader) => (draft.lTime = reader.uint53()),
-    StatusLTimes: (draft, reader) => (draft.statusLTimes = readStatusLTimes(reader)),
+    StatusLTimes: (draft, reader) => (draft.statusLTimes = readNumbersByName(reader)),
     LeftMembers: (draft, reader) => (draft.leftMembers = readList(reader, () => reader.text())),
     EventLTime: (draft, reader) => (draft.eventLTime = reader.uint53()),
     Events: (draft, reader) => (draft.events = readEventSlots(reader)),
     QueryLTime: (draft, reader) => (draft.queryLTime = reader.uint53()),
-    SteppeExpiredEvents: (draft, reader) => (draft.expiredEvents = readFingerprints(reader)),
+    SteppeExpiredEvents: (draft, reader) => (draft.hashes = readList(reader, () => reader.uint53())),
+    SteppeExpiredRuns: (draft, reader) => (draft.expiredRuns = readList(reader, () => reader.uint32())),
+    SteppeRuns: (draft, reader) => (draft.runs = readNumbersByName(reader)),
   },
 );
+
+function readPushPull(reader: MsgpackReader): SerfPushPull {
+  const { hashes, expiredRuns, ...state } = pushPullReader.read(reader);
+  if (hashes === undefined) return state;
+  if (hashes.length % 2 !== 0) reader.fail('malformed');
+  const expiredEvents = Array.from({ length: hashes.length >> 1 }, (_, i) => ({
+    lTime: hashes[2 * i] as number,
+    hash: hashes[2 * i + 1] as number,
+    run: expiredRuns?.[i] ?? UNKNOWN_RUN,
+  }));
+  return { ...state, expiredEvents };
+}
 
 const userEventReader = new StructReader<Draft<UserEventMessage>>(
   () => ({ type: 'user-event', lTime: 0, name: '', payload: NO_BYTES, coalesce: false }),
@@ -218,6 +248,7 @@ const userEventReader = new StructReader<Draft<UserEventMessage>>(
     Name: (draft, reader) => (draft.name = reader.text()),
     Payload: (draft, reader) => (draft.payload = reader.bytes()),
     CC: (draft, reader) => (draft.coalesce = reader.bool()),
+    SteppeRun: (draft, reader) => (draft.run = reader.uint32()),
   },
 );
 
@@ -260,7 +291,7 @@ function readEventSlots(reader: MsgpackReader): readonly EventSlot[] {
   return slots;
 }
 
-function readStatusLTimes(reader: MsgpackReader): ReadonlyMap<string, number> {
+function readNumbersByName(reader: MsgpackReader): ReadonlyMap<string, number> {
   const times = new Map<string, number>();
   const count = reader.map();
   for (let i = 0; i < count && reader.failure === undefined; i += 1)
@@ -298,7 +329,7 @@ function readBody(bytes: Uint8Array, reader: MsgpackReader): SerfMessage | WireR
     case SERF_TYPE.join:
       return withSharedName(joinReader.read(reader));
     case SERF_TYPE.pushPull:
-      return pushPullReader.read(reader);
+      return readPushPull(reader);
     case SERF_TYPE.userEvent:
       return userEventReader.read(reader);
     case SERF_TYPE.query:

@@ -14,10 +14,24 @@ export interface JoinIntent {
   readonly node: string;
 }
 
+/** The run of an event that a push/pull of serf has brought, and which may therefore be any member's. */
+export const UNKNOWN_RUN = 0;
+/** The run of an event whose sender does not name its run, as serf does not. */
+export const FOREIGN_RUN = 1;
+
+/** A user event in a push/pull. Only Steppe sends `run` and `ageMs`; others skip them. */
+export interface ReplayedEvent {
+  readonly name: string;
+  readonly payload: Uint8Array;
+  readonly run?: number;
+  /** Time since it was sent. */
+  readonly ageMs?: number;
+}
+
 /** User events with the same Lamport time. */
 export interface EventSlot {
   readonly lTime: LamportTime;
-  readonly events: readonly { readonly name: string; readonly payload: Uint8Array }[];
+  readonly events: readonly ReplayedEvent[];
   /** Time since the first of them was sent. Only Steppe sends this field; others skip it. */
   readonly ageMs?: number;
 }
@@ -35,6 +49,8 @@ export interface SerfPushPull {
   readonly events: readonly EventSlot[];
   /** Events that are too old for `events`. Only Steppe sends this field, and only if there are any; others skip it. */
   readonly expiredEvents?: readonly EventFingerprint[];
+  /** The run and the restarts of each member, by name. Only Steppe sends this field; others skip it. */
+  readonly runs?: ReadonlyMap<string, number>;
 }
 
 /** Identifies a user event without its content. */
@@ -42,6 +58,7 @@ export interface EventFingerprint {
   readonly lTime: LamportTime;
   /** 32 bits. */
   readonly hash: number;
+  readonly run: number;
 }
 
 export interface UserEventMessage {
@@ -51,6 +68,8 @@ export interface UserEventMessage {
   readonly payload: Uint8Array;
   /** Whether receivers may coalesce the event with others of the same name. */
   readonly coalesce: boolean;
+  /** The run of the sender, which tells equal events of one Lamport time apart. Serf skips this field, and forwards it. */
+  readonly run?: number;
 }
 
 export type QueryFilter =
