@@ -20,6 +20,7 @@ export { factsOf } from './profiler/process-facts.js';
 export type { ProcessFacts } from './profiler/process-facts.js';
 
 export type { RegisterTaskOptions, Task, TaskHandle, TaskRegistry } from './goroutine/task-registry.js';
+export { trackStep } from './goroutine/follow-step.js';
 export { trackOrigins } from './goroutine/track-origins.js';
 export { GoroutineProfile } from './goroutine/goroutine-profile.js';
 export type { GoroutineProfileDeps } from './goroutine/goroutine-profile.js';

@@ -1,6 +1,6 @@
 import type { ResolvedCaller } from '@steppe/acl';
 import type { Clock, Logger } from '@steppe/runtime';
-import { REQUEST_SLICER } from '@steppe/runtime/internal';
+import { BackgroundWork, REQUEST_SLICER } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { Turn } from '../admission/turn.js';
 import type { WorkGate } from '../admission/work-gate.js';
@@ -347,7 +347,9 @@ export class RequestPipeline {
   async #runBlocking(exchange: Exchange, agentId: string): Promise<Reply> {
     const { route, call, request, access } = exchange;
     const handled = (async (): Promise<Reply> => this.#runHandler(exchange, agentId))();
+    const work = new BackgroundWork('request', `${call.method} ${route.path}`, 'blocking query');
     const reply = await handled.catch(() => undefined);
+    work.end();
     // Streams have not blocked yet, and their permissions are rechecked while they run.
     if (reply?.kind === 'stream') return handled;
     // One commit can wake thousands of queries, whose replies must not all be encoded and sent in one turn.

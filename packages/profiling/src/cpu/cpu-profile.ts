@@ -7,8 +7,9 @@ import { cpuSamples } from './cpu-samples.js';
 export const CPU_INTERVAL_MS = 10;
 
 const COMMENT =
-  'cpu is the sampled time of JavaScript threads: it includes blocking system calls, but no work outside these threads ' +
-  '(file system, DNS, cryptography, garbage collection helpers). Callers show the first line of their function.';
+  'this is the sampled time of JavaScript threads: it includes blocking system calls, but no work outside these threads ' +
+  '(file system, DNS, cryptography, garbage collection helpers). Callers show the first line of their function, and ' +
+  'may include a function that V8 has inlined, or a loop that it compiled before the capture.';
 
 /** With fewer samples than this, chance moves the share of a function by more than ten points. */
 const FEW_SAMPLES = 50;

@@ -1,5 +1,6 @@
 import type { StackProfile } from '../stack/stack-profile.js';
 import { encodePprof } from '../stack/pprof-encoder.js';
+import { ownTurn } from '../stack/run-in-slices.js';
 import { profilingError } from '../errors.js';
 import { collapsedStacks } from './collapsed-stacks.js';
 import { flameGraphPage } from './flame-graph-page.js';
@@ -52,6 +53,7 @@ export function describeFormat(format: StackFormat, name: string): Omit<Formatte
 }
 
 async function encode(profile: StackProfile, format: StackFormat, name: string): Promise<Uint8Array> {
+  await ownTurn();
   switch (format) {
     case 'pprof':
       return encodePprof(profile);

@@ -1,4 +1,4 @@
-import { BackgroundWork, type Steps, type WorkKind } from '@steppe/runtime/internal';
+import { BackgroundWork, eachInSteps, type Steps, type WorkKind } from '@steppe/runtime/internal';
 import { OWN_THREAD } from '../inspector/inspector-session.js';
 import type { ProcessFacts } from '../profiler/process-facts.js';
 import { loadInSteps, type CallFrame, type SourcePositions } from '../stack/source-positions.js';
@@ -25,6 +25,9 @@ export interface ActivitySources {
   readonly positions: SourcePositions;
 }
 
+/** More entries would hold up the event loop while they are formatted. */
+const MAX_ENTRIES = 1_000;
+const ABOVE_LIMIT = 'tasks above the limit of the registry';
 /** Fewer samples of one place are counted as they are, because an estimate could make a single timer look like a leak. */
 const SAMPLES_TO_ESTIMATE = 4;
 /** Frames that only pass a call on: those of Node.js and V8, and of the clock of `@steppe/runtime`. */
@@ -36,7 +39,9 @@ export function* listActivities(workers: readonly ThreadStack[], sources: Activi
   const work = merged([...(yield* listWork(sources.positions)), ...(yield* listTasks(sources.tasks))]);
   const others = [...(yield* work), ...(yield* listResources(sources))];
   const rank = ({ kind }: Activity): number => (kind === 'step' ? 0 : 1);
-  return [...threads, ...others.sort((a, b) => rank(a) - rank(b) || b.count - a.count)];
+  others.sort((a, b) => rank(a) - rank(b) || b.count - a.count);
+  const rest = others.splice(MAX_ENTRIES).reduce((sum, { count }) => sum + count, 0);
+  return [...threads, ...others, ...unlisted(rest, '(other)')];
 }
 
 /** The frames of a stack, from the first one of the program's own code. */
@@ -68,8 +73,8 @@ function* threadsOf(workers: readonly ThreadStack[], positions: SourcePositions)
 }
 
 function* listWork(positions: SourcePositions): Steps<Activity[]> {
-  const { all, unlisted } = BackgroundWork.list();
-  const activities = unlistedTasks(unlisted);
+  const { all, overflow } = BackgroundWork.list();
+  const activities = unlisted(overflow, ABOVE_LIMIT);
   for (const { kind, name, state, ageMs, origin } of all) {
     yield;
     const frames = ownFrames(yield* framesOf(origin?.deref()?.calls ?? [], positions));
@@ -81,10 +86,11 @@ function* listWork(positions: SourcePositions): Steps<Activity[]> {
 }
 
 function* listTasks(tasks: TaskRegistry): Steps<Activity[]> {
-  const activities = unlistedTasks(tasks.overflow);
+  const activities = unlisted(tasks.overflow, ABOVE_LIMIT);
   for (const task of tasks.list()) {
     const { name, state, ageMs, origin } = task as Partial<ListedTask> & typeof task;
-    yield* loadInSteps(origin?.calls.map(({ url }) => url) ?? []);
+    yield;
+    yield* loadInSteps(new Set(origin?.calls.map(({ url }) => url)));
     activities.push({
       kind: 'task',
       state,
@@ -97,10 +103,8 @@ function* listTasks(tasks: TaskRegistry): Steps<Activity[]> {
   return activities;
 }
 
-const unlistedTasks = (count: number): Activity[] =>
-  count === 0
-    ? []
-    : [{ kind: 'task', state: 'unlisted', count, stack: [named('tasks above the limit of the registry')] }];
+const unlisted = (count: number, name: string): Activity[] =>
+  count === 0 ? [] : [{ kind: 'task', state: 'unlisted', count, stack: [named(name)] }];
 
 /** The samples of resources that one stack has created. */
 interface Place extends Pick<Activity, 'state' | 'stack' | 'labels'> {
@@ -112,30 +116,49 @@ interface Place extends Pick<Activity, 'state' | 'stack' | 'labels'> {
 /** The sampled timers and sockets by their origin, and all other resources of libuv by their type. */
 function* listResources({ process, positions }: ActivitySources): Steps<Activity[]> {
   const unexplained = new Map<string | undefined, number>();
-  for (const type of process.activeResources()) unexplained.set(type, (unexplained.get(type) ?? 0) + 1);
-  const places = new Map<string, Place>();
-  for (const { kind, resource, stack: origin, weight } of resourceSampler()?.open() ?? []) {
-    const stack = ownFrames(yield* framesOf(origin.calls, positions));
-    if (stack.length === 0) continue;
-    const [type, callback = ''] = [kind.activeType(resource), kind.callbackOf?.(resource)];
-    const key = JSON.stringify([kind.state, type, callback, stack]);
-    const labels = callback === '' ? {} : { callback };
-    const place = places.get(key) ?? { state: kind.state, stack, labels, type, seen: 0, weight: 0 };
-    places.set(key, place);
-    place.seen += 1;
-    place.weight += weight;
-  }
+  yield* eachInSteps(process.activeResources(), (type) => unexplained.set(type, (unexplained.get(type) ?? 0) + 1));
   const activities: Activity[] = [];
-  for (const { type, seen, weight, ...place } of places.values()) {
+  // Exact counts come first, because estimates are limited to what is left.
+  const places = (yield* listPlaces(positions)).sort((a, b) => a.weight - a.seen - (b.weight - b.seen));
+  for (const { type, seen, weight, ...place } of places) {
     const left = unexplained.get(type) ?? Number.POSITIVE_INFINITY;
     const count = seen < SAMPLES_TO_ESTIMATE ? seen : Math.max(seen, Math.min(weight, left));
     if (unexplained.has(type)) unexplained.set(type, left - count);
-    activities.push({ ...place, kind: 'resource', count, isEstimate: count > seen });
+    activities.push({ ...place, kind: 'resource', count, isEstimate: weight > seen });
   }
   for (const [type, count] of unexplained) {
     if (count > 0) activities.push({ kind: 'libuv', state: 'waiting', count, stack: [named(`libuv.${type}`)] });
   }
   return activities;
+}
+
+function* listPlaces(positions: SourcePositions): Steps<Place[]> {
+  const places = new Map<string, Place>();
+  const stacks = new Map<readonly CallFrame[], { readonly stack: readonly Frame[]; readonly text: string }>();
+  const listed = new Set<object>();
+  // A socket that was opened again belongs to its newest sample.
+  for (const { kind, resource: reference, calls, weight } of resourceSampler()?.samples.toReversed() ?? []) {
+    yield;
+    const resource = reference.deref();
+    if (resource === undefined || listed.has(resource) || !kind.isOpen(resource)) continue;
+    listed.add(resource);
+    const stack = stacks.get(calls)?.stack ?? ownFrames(yield* framesOf(calls, positions));
+    const text = stacks.get(calls)?.text ?? JSON.stringify(stack);
+    stacks.set(calls, { stack, text });
+    const add = (state: string, type: string | undefined, count: number, callback = ''): void => {
+      if (stack.length === 0 || count === 0) return;
+      const key = `${state} ${type} ${callback} ${text}`;
+      const labels = callback === '' ? {} : { callback };
+      const place = places.get(key) ?? { state, stack, labels, type, seen: 0, weight: 0 };
+      places.set(key, place);
+      place.seen += count;
+      place.weight += count * (state === kind.state ? weight : 1);
+    };
+    const type = kind.activeType(resource);
+    add(kind.state, type, 1, kind.callbackOf?.(resource));
+    add('accepted connection', type === 'PipeWrap' ? type : 'TCPSocketWrap', kind.acceptedBy?.(resource) ?? 0);
+  }
+  return [...places.values()];
 }
 
 function* merged(activities: readonly Activity[]): Steps<Activity[]> {

@@ -1,6 +1,6 @@
 import { BackgroundWork, CallStack, type StackCall } from '@steppe/runtime/internal';
+import { inspect } from 'node:util';
 import { promiseHooks } from 'node:v8';
-import { resourceSampler } from './track-origins.js';
 
 /** The promise hook slows down all promises, so it follows a step for this long, and for this many promises. */
 const FOLLOW_MS = 15_000;
@@ -10,7 +10,7 @@ const FRAMES = 24;
 /** A step in progress, which the profile `goroutine` lists. */
 export interface FollowedStep<T> {
   readonly result: Promise<T>;
-  /** Where the step waits, or was last seen waiting; innermost first. Empty without `trackOrigins`. */
+  /** Where the step waits, innermost first; empty if that is not known. */
   readonly calls: readonly StackCall[];
 }
 
@@ -21,13 +21,22 @@ const followed = new Set<Trail>();
 let stopHook: (() => void) | undefined;
 
 /**
+ * Calls a step that should end soon, such as a start or a shutdown. Until it has, the profile `goroutine` shows where it
+ * waits. That slows down all promises for a while, so it is not meant for each request.
+ */
+export const trackStep = <T>(name: string, step: () => T | Promise<T>): Promise<T> =>
+  // The result of `followStep` counts as handled, and a derived promise does not.
+  followStep(name, step, true).result.then();
+
+/**
  * Calls a step that may never end. Nothing refers to a promise that never settles, so its place cannot be found later:
  * the stacks of the promises that the step creates are recorded meanwhile.
+ * @param isTraced - without it, only the name is listed, which costs nothing
  */
-export function followStep<T>(name: string, step: () => T | Promise<T>): FollowedStep<T> {
+export function followStep<T>(name: string, step: () => T | Promise<T>, isTraced: boolean): FollowedStep<T> {
   const trail = new Trail();
   const outer = current;
-  if (resourceSampler() !== undefined) current = trail.follow();
+  if (isTraced) current = trail.follow();
   const work = new BackgroundWork('step', name, 'step', { deref: () => trail });
   const result = followedStep(step);
   current = outer;
@@ -59,7 +68,10 @@ class Trail {
 
   /** The newest wait that the step depends on. Work that the step has only started lacks its frame. */
   get calls(): readonly StackCall[] {
-    for (const { calls } of [...this.#waits.values()].reverse()) {
+    for (const [promise, stack] of [...this.#waits].reverse()) {
+      // No hook reports that a promise has settled once the step is no longer followed.
+      if (!isPending(promise)) continue;
+      const { calls } = stack;
       const end = calls.findIndex(({ functionName }) => functionName === followedStep.name);
       if (end > 0 || (end === -1 && calls.length === FRAMES)) return end === -1 ? calls : calls.slice(0, end);
     }
@@ -82,7 +94,7 @@ class Trail {
   }
 
   remove(promise: Promise<unknown>): void {
-    if (followed.has(this)) this.#waits.delete(promise);
+    this.#waits.delete(promise);
   }
 
   end(): void {
@@ -98,6 +110,10 @@ class Trail {
     current = undefined;
   }
 }
+
+/** A callback of `then` would mark a rejection as handled. */
+const isPending = (promise: Promise<unknown>): boolean =>
+  inspect(promise, { depth: 0, customInspect: false, maxStringLength: 0 }).includes('<pending>');
 
 function init(promise: Promise<unknown>, parent: Promise<unknown> | undefined): void {
   current?.add(promise, parent);

@@ -72,6 +72,31 @@ describe('goroutine profile', () => {
     expect(Buffer.from(first?.bytes ?? []).toString()).toContain('3 of them]:\npoll()');
   });
 
+  test('parallel callers format their profiles in turns of their own', async () => {
+    const { profiler } = newTestProfiler();
+    let turn = 0;
+    const count = (): void => {
+      turn += 1;
+      counter = setImmediate(count);
+    };
+    let counter = setImmediate(count);
+    const lookUp = (): Promise<number> => profiler.lookup('goroutine', { debug: 2 }).then(() => turn);
+    const turns = await Promise.all([lookUp(), lookUp(), lookUp()]);
+    clearImmediate(counter);
+    expect(new Set(turns).size).toBe(3);
+  });
+
+  test('adds up the entries above its limit, and says in each format what is not recorded', async () => {
+    const { profiler, tasks } = newTestProfiler();
+    for (let i = 0; i < 1_500; i += 1) tasks.register(`import ${i}`);
+    const { samples } = decodeProfile((await profiler.lookup('goroutine')).bytes);
+    const listed = samples.filter(({ functions }) => functions[0]?.startsWith('import ')).length;
+    const other = samples.find(({ functions }) => functions[0] === '(other)');
+    expect(listed).toBeLessThanOrEqual(1_000);
+    expect(other?.values[0]).toBeGreaterThanOrEqual(1_500 - listed);
+    expect(await dump()).toContain('\n# not recorded: the origins of timers');
+  });
+
   test('has text formats', async () => {
     const { profiler, tasks } = newTestProfiler();
     tasks.register('broker.dequeue', { state: 'select' });

@@ -1,7 +1,7 @@
 import type { Clock } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import type { ProfileContribution, ProfileRequest } from '../profiler/profile-contribution.js';
-import { runInSlices } from '../stack/run-in-slices.js';
+import { ownTurn, runInSlices } from '../stack/run-in-slices.js';
 import type { StackProfile, StackSample } from '../stack/stack-profile.js';
 import { textRecords } from '../stack/text-records.js';
 import { listActivities, type Activity, type ActivitySources } from './activities.js';
@@ -12,7 +12,8 @@ export interface GoroutineProfileDeps extends ActivitySources {
   readonly clock: Clock;
 }
 
-const UNTRACKED = 'the origins of timers and sockets are not recorded: a program records them with trackOrigins()';
+const UNTRACKED = 'not recorded: the origins of timers and sockets, which a program records with trackOrigins()';
+const ESTIMATED = 'frequent timers and sockets are sampled, so their counts by origin are estimates';
 
 /** The profile `goroutine`: the JavaScript threads, the background work, and the timers and sockets of the process. */
 export class GoroutineProfile implements ProfileContribution {
@@ -27,23 +28,26 @@ export class GoroutineProfile implements ProfileContribution {
 
   async collect({ debug, signal }: ProfileRequest): Promise<StackProfile | string> {
     const activities = await abortable(this.#shareNextList(), signal);
-    if (debug >= 2) return activities.map(panicForm).join('\n');
+    await ownTurn();
+    const comments = [
+      ...(resourceSampler() === undefined ? [UNTRACKED] : []),
+      ...(activities.some(({ isEstimate }) => isEstimate) ? [ESTIMATED] : []),
+    ];
+    // Readers of Go's text formats expect the entries first.
+    const remarks = comments.map((comment) => `# ${comment}\n`).join('');
+    if (debug >= 2) return `${activities.map(panicForm).join('\n')}${remarks && `\n${remarks}`}`;
     const samples = activities.map(sampleOf);
     if (debug === 1) {
       const total = activities.reduce((sum, { count }) => sum + count, 0);
-      return `goroutine profile: total ${total}\n${textRecords(samples, ({ values }) => `${values[0]}`)}`;
+      return `goroutine profile: total ${total}\n${textRecords(samples, ({ values }) => `${values[0]}`)}${remarks}`;
     }
-    const isEstimate = activities.some((activity) => activity.isEstimate);
     return {
       sampleTypes: [{ type: 'goroutine', unit: 'count' }],
       periodType: { type: 'goroutine', unit: 'count' },
       period: 1,
       timeMs: this.#deps.clock.now(),
       durationMs: 0,
-      comments: [
-        ...(resourceSampler() === undefined ? [UNTRACKED] : []),
-        ...(isEstimate ? ['frequent timers and sockets are sampled, so their counts are estimates'] : []),
-      ],
+      comments,
       samples,
     };
   }

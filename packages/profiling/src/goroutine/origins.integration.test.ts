@@ -24,13 +24,15 @@ test.each([
   ['leakSleeps', 'timeout', 20],
   ['leakRequests', 'connection', 30],
   ['listen', 'listener', 1],
+  ['listen', 'accepted connection', 30],
+  ['bind', 'UDP socket', 1],
 ])('counts what %s has left open, at its line', (name, state, count) => {
-  expect(samplesIn(name).map(({ stack, labels, values }) => [stack[0], labels?.['state'], values])).toEqual([
-    [markedFrame(name), state, [count]],
-  ]);
+  const found = samplesIn(name).filter(({ labels }) => labels?.['state'] === state);
+  expect(found.map(({ stack, values }) => [stack[0], values])).toEqual([[markedFrame(name), [count]]]);
 });
 
-test('estimates a large leak from samples, and counts no timer twice', () => {
+test('estimates a large leak from samples, and counts nothing twice', () => {
+  expect([...samplesIn('libuv.TCPSocketWrap'), ...samplesIn('libuv.UDPWrap')]).toEqual([]);
   const [leak] = samplesIn('leakIntervals');
   expect([leak?.stack[0], leak?.labels?.['callback']]).toEqual([markedFrame('leakIntervals'), 'poll']);
   const [count = 0, rest = 0] = [leak?.values[0], samplesIn('libuv.Timeout')[0]?.values[0]];
@@ -48,4 +50,19 @@ test.each([
   ['neverSettle', 'neverSettle'],
 ])('the step %s waits in %s', (step, name) => {
   expect(samples.find(({ labels }) => labels?.['task'] === `step ${step}`)?.stack[0]).toEqual(markedFrame(name));
+});
+
+test('a step that is no longer followed is not shown at a wait that has ended', () => {
+  const step = samples.find(({ labels }) => labels?.['task'] === 'step moveOn');
+  expect(step?.stack[0]).toEqual(markedFrame('moveOn'));
+});
+
+test('tracking changes nothing that a program sees, and retains nothing', async () => {
+  const program = await bundleProgram('tracked-program', createTempDirectory());
+  const [plain, tracked] = await Promise.all([
+    runNode('--expose-gc', program),
+    runNode('--expose-gc', program, 'tracked'),
+  ]);
+  expect(tracked).toBe(plain);
+  expect(plain).toContain('retained: none');
 });

@@ -1,31 +1,38 @@
-import { CallStack } from '@steppe/runtime/internal';
+import { CallStack, type StackCall } from '@steppe/runtime/internal';
 
 /** What a sampled resource is, and how to tell its state. */
 export interface ResourceKind<T = never> {
   readonly state: string;
   /** The depth of its stack, including the frames of Node.js. */
   readonly frames: number;
+  /** Whether it may first look up a host name, so that one which is not open may still open. */
+  readonly opensLate?: boolean;
   isOpen(resource: T): boolean;
-  /** The name of the function that it will call, if it has one. */
-  callbackOf?(resource: T): string;
   /** Its name in `process.getActiveResourcesInfo()`, or `undefined` while it is not listed there. */
   activeType(resource: T): string | undefined;
+  /** The name of the function that it will call. */
+  callbackOf?(resource: T): string;
+  /** The number of open connections that it has accepted. */
+  acceptedBy?(resource: T): number;
 }
 
+/** A sample retains neither its resource nor anything of the code that has created it. */
 export interface ResourceSample {
   readonly kind: ResourceKind;
-  readonly resource: never;
-  readonly stack: CallStack;
+  readonly resource: WeakRef<never>;
+  readonly calls: readonly StackCall[];
   /** The number of resources that this one stands for. */
   readonly weight: number;
 }
 
-/** A group is sampled in full until it has this many recent samples. Its stride then grows by one for every eight more. */
+/** A group is sampled in full until it has this many recent samples. Its stride then grows with every fourth one. */
 const FULL_SAMPLES = 128;
 /** A prime, so that alternating callers are sampled alike. */
-const MAX_STRIDE = 127;
+const MAX_STRIDE = 1_021;
 const HALF_LIFE_MS = 300_000;
 const MAX_SAMPLES = 10_000;
+/** The samples of this many recent stacks share their frames. */
+const MAX_SHARED_STACKS = 200;
 /** The older samples that each new one checks, in order to drop those of closed resources. */
 const CHECKS_PER_SAMPLE = 4;
 
@@ -40,38 +47,54 @@ interface Group {
 export class ResourceSampler {
   readonly #groups = new Map<number, Group>();
   readonly #samples = new Set<ResourceSample>();
+  readonly #stacks = new Map<string, readonly StackCall[]>();
   #cursor = this.#samples.values();
+
+  /** Oldest first. Some belong to resources that have been closed. */
+  get samples(): readonly ResourceSample[] {
+    return [...this.#samples];
+  }
 
   /**
    * @param key - the group, which has its own rate, so that the frequent timers of requests do not hide a slow leak
    * @param below - the stack begins with the caller of this function
    */
-  note<T>(key: number, kind: ResourceKind<T>, resource: T, below: (...args: never[]) => unknown): void {
+  note<T extends object>(key: number, kind: ResourceKind<T>, resource: T, below: CallableFunction): void {
     let group = this.#groups.get(key);
     if (group === undefined) this.#groups.set(key, (group = { stride: 1, countdown: 1, recent: 0, sampledAtMs: 0 }));
     group.countdown -= 1;
     if (group.countdown > 0) return;
-    this.#dropClosed(CHECKS_PER_SAMPLE);
-    if (this.#samples.size < MAX_SAMPLES) {
-      const stack = new CallStack(kind.frames, below);
-      this.#samples.add({ kind, resource: resource as never, stack, weight: group.stride });
-    }
-    const nowMs = performance.now();
+    const [weight, nowMs] = [group.stride, performance.now()];
     group.recent = 1 + group.recent * 0.5 ** ((nowMs - group.sampledAtMs) / HALF_LIFE_MS);
     group.sampledAtMs = nowMs;
-    group.stride = Math.min(MAX_STRIDE, 1 + Math.max(0, Math.floor((group.recent - FULL_SAMPLES) / 8)));
+    group.stride = Math.min(MAX_STRIDE, 1 + Math.max(0, Math.floor((group.recent - FULL_SAMPLES) / 4)));
     group.countdown = group.stride;
+    this.#dropClosed();
+    if (this.#samples.size >= MAX_SAMPLES) return;
+    // The calls are read at once, because a raw stack retains the receiver of each.
+    const calls = this.#share(new CallStack(kind.frames, below).calls);
+    this.#samples.add({ kind, resource: new WeakRef(resource as never), calls, weight });
   }
 
-  open(): readonly ResourceSample[] {
-    return [...this.#samples].filter(({ kind, resource }) => kind.isOpen(resource));
+  #share(calls: readonly StackCall[]): readonly StackCall[] {
+    const key = calls.map(({ url, lineNumber, columnNumber }) => `${url}:${lineNumber}:${columnNumber}`).join();
+    const known = this.#stacks.get(key);
+    if (known !== undefined) return known;
+    if (this.#stacks.size >= MAX_SHARED_STACKS) this.#stacks.clear();
+    this.#stacks.set(key, calls);
+    return calls;
   }
 
-  #dropClosed(checks: number): void {
-    for (let left = checks; left > 0; left -= 1) {
-      const { done, value } = this.#cursor.next();
+  #dropClosed(): void {
+    for (let left = CHECKS_PER_SAMPLE; left > 0; left -= 1) {
+      const { done, value: sample } = this.#cursor.next();
       if (done === true) this.#cursor = this.#samples.values();
-      else if (!value.kind.isOpen(value.resource)) this.#samples.delete(value);
+      else if (isOver(sample)) this.#samples.delete(sample);
     }
   }
+}
+
+function isOver({ kind, resource }: ResourceSample): boolean {
+  const alive = resource.deref();
+  return alive === undefined || (kind.opensLate !== true && !kind.isOpen(alive));
 }

@@ -1,22 +1,25 @@
-import { Socket as UdpSocket } from 'node:dgram';
-import { errorMonitor, type EventEmitter } from 'node:events';
-import { Server, Socket } from 'node:net';
+import type { Socket as UdpSocket } from 'node:dgram';
+import type { Server, Socket } from 'node:net';
 import { ResourceSampler, type ResourceKind } from './resource-sampler.js';
 
 /** All copies of this package in a thread share one sampler, because they share the classes of Node.js. */
 const SAMPLER = Symbol.for('@steppe/profiling/ResourceSampler');
-const holder = globalThis as { [SAMPLER]?: ResourceSampler };
+const holder = globalThis as { readonly [SAMPLER]?: ResourceSampler };
 
 /** Timers are grouped by their duration, modulo this prime. */
 const TIMER_GROUPS = 61;
-const REPEAT = Symbol('repeat');
+const SOCKET_FRAMES = 24;
 
-/** The fields of Node.js's timers that are used here. If they change, timers are listed without their origin. */
+/** The fields of Node.js's timers that are read here. If they change, timers are listed without their origin. */
 interface Timer extends Pick<NodeJS.Timeout, 'hasRef'> {
   readonly _idleTimeout: number;
-  readonly _destroyed: boolean;
-  readonly _onTimeout: { readonly name: unknown } | null;
-  [REPEAT]: unknown;
+  readonly _destroyed: unknown;
+  readonly _onTimeout?: { readonly name: unknown } | null;
+}
+
+interface Handle {
+  readonly _parent?: Handle;
+  hasRef?(): boolean;
 }
 
 /** `undefined` unless {@link trackOrigins} was called. */
@@ -24,100 +27,99 @@ export const resourceSampler = (): ResourceSampler | undefined => holder[SAMPLER
 
 /**
  * Lets the profile `goroutine` show which code has created the timers and sockets of this thread, from now on. It
- * changes their classes for good, so call it from a program, and never from a library.
+ * hooks into their classes for good, so call it from a program, and never from a library.
  */
 export function trackOrigins(): void {
   if (holder[SAMPLER] !== undefined) return;
-  const sampler = (holder[SAMPLER] = new ResourceSampler());
+  const sampler = new ResourceSampler();
+  Reflect.defineProperty(holder, SAMPLER, { value: sampler });
   sampleTimers(sampler);
-  sampleCalls(
-    sampler,
-    -1,
-    Socket.prototype,
-    'connect',
-    socketKind('connection', 'TCPSocketWrap', ({ destroyed }) => !destroyed),
-  );
-  // These two methods may first look up a host name, so their results are known only from later events.
-  const opened = new WeakMap<object, boolean>();
-  const isOpen = (resource: Server | UdpSocket): boolean => opened.get(resource) !== false;
-  sampleCalls(sampler, -2, Server.prototype, 'listen', socketKind('listener', 'TCPServerWrap', isOpen), follow);
-  sampleCalls(sampler, -3, UdpSocket.prototype, 'bind', socketKind('UDP socket', 'UDPWrap', isOpen), follow);
-
-  function follow(resource: EventEmitter): void {
-    if (!opened.has(resource)) {
-      resource.on('listening', () => opened.set(resource, true)).on('close', () => opened.set(resource, false));
-      resource.on(errorMonitor, () => opened.set(resource, resource instanceof Server && resource.listening));
-    }
-    opened.set(resource, true);
-  }
+  // Programs that only take profiles need not load these modules.
+  const [net, dgram] = [process.getBuiltinModule('node:net'), process.getBuiltinModule('node:dgram')];
+  sampleCalls(sampler, -1, net.Socket.prototype, 'connect', CONNECTION);
+  sampleCalls(sampler, -2, net.Server.prototype, 'listen', LISTENER);
+  sampleCalls(sampler, -3, dgram.Socket.prototype, 'bind', UDP_SOCKET);
 }
 
 /**
- * The constructor of each timer sets `_repeat`, whichever function has created it. An async hook would also see them
- * all, but slows down every promise.
+ * The constructor of each timer assigns `_repeat`, whichever function has created it. A setter on the prototype sees that,
+ * and then defines the field as the assignment would have. An async hook would slow down every promise instead.
  */
 function sampleTimers(sampler: ResourceSampler): void {
-  const kindOf = (state: string): ResourceKind<Timer> => ({
-    state,
-    frames: 12,
-    isOpen: (timer) => timer._destroyed === false,
-    callbackOf: ({ _onTimeout: callback }) => (typeof callback?.name === 'string' ? callback.name : ''),
-    activeType: (timer) => (timer.hasRef() ? 'Timeout' : undefined),
-  });
-  const [timeout, interval] = [kindOf('timeout'), kindOf('interval')];
-  function set(this: Timer, repeat: unknown): void {
-    const isNew = this[REPEAT] === undefined;
-    this[REPEAT] = repeat;
-    if (!isNew) return;
+  const [timeout, interval] = [timerKind('timeout'), timerKind('interval')];
+  function set(this: Timer, value: unknown): void {
+    Reflect.defineProperty(this, '_repeat', { value, writable: true, enumerable: true, configurable: true });
     const group = Math.trunc(this._idleTimeout) % TIMER_GROUPS;
-    if (repeat === null) sampler.note(group, timeout, this, set);
+    if (value === null) sampler.note(group, timeout, this, set);
     else sampler.note(group + TIMER_GROUPS, interval, this, set);
-  }
-  function get(this: Timer): unknown {
-    return this[REPEAT];
   }
   const probe = setTimeout(() => undefined);
   clearTimeout(probe);
-  Reflect.defineProperty(Object.getPrototypeOf(probe) as object, '_repeat', { get, set, configurable: true });
+  // The timers of test runners and other runtimes are different objects.
+  if (Object.hasOwn(probe, '_repeat') && probe.constructor.name === 'Timeout') {
+    Reflect.defineProperty(Object.getPrototypeOf(probe) as object, '_repeat', { set, configurable: true });
+  }
 }
 
-/** @param follow - called with each resource that the method opens */
+/** A proxy keeps the name, the length and the properties of the method. */
 function sampleCalls<T extends object>(
   sampler: ResourceSampler,
   group: number,
   prototype: T,
   method: keyof T & string,
   kind: ResourceKind<NoInfer<T>>,
-  follow?: (resource: NoInfer<T>) => void,
 ): void {
-  const original = prototype[method] as (...args: unknown[]) => unknown;
-  function sampled(this: T, ...args: unknown[]): unknown {
-    const result = original.apply(this, args);
-    follow?.(this);
-    sampler.note(group, kind, this, sampled);
+  function apply(original: CallableFunction, resource: T, args: unknown[]): unknown {
+    const result: unknown = Reflect.apply(original, resource, args);
+    sampler.note(group, kind, resource, apply);
     return result;
   }
-  Reflect.set(prototype, method, sampled);
+  Reflect.set(prototype, method, new Proxy(prototype[method] as CallableFunction, { apply }));
 }
 
-const socketKind = <T extends object>(
-  state: string,
-  type: string,
-  isOpen: (socket: T) => boolean,
-): ResourceKind<T> => ({
+const timerKind = (state: string): ResourceKind<Timer> => ({
   state,
-  frames: 24,
-  isOpen,
-  activeType: (socket) => {
-    const { _handle: outer } = socket as { readonly _handle?: Handle | null };
-    // The handle of TLS wraps the handle of its connection.
-    const handle = outer?._parent ?? outer;
-    if (handle?.hasRef?.() === false) return undefined;
-    return handle?.constructor.name === 'Pipe' ? 'PipeWrap' : type;
-  },
+  frames: 12,
+  isOpen: (timer) => timer._destroyed === false,
+  activeType: (timer) => (timer.hasRef() ? 'Timeout' : undefined),
+  callbackOf: ({ _onTimeout: callback }) => (typeof callback?.name === 'string' ? callback.name : ''),
 });
 
-interface Handle {
-  readonly _parent?: Handle;
-  hasRef?(): boolean;
+const CONNECTION: ResourceKind<Socket> = {
+  state: 'connection',
+  frames: SOCKET_FRAMES,
+  isOpen: ({ destroyed }) => !destroyed,
+  activeType: (socket) => streamType(socket, 'TCPSocketWrap'),
+};
+
+const LISTENER: ResourceKind<Server & { readonly _connections?: number }> = {
+  state: 'listener',
+  frames: SOCKET_FRAMES,
+  opensLate: true,
+  isOpen: ({ listening }) => listening,
+  activeType: (server) => streamType(server, 'TCPServerWrap'),
+  acceptedBy: (server) => server._connections ?? 0,
+};
+
+const UDP_SOCKET: ResourceKind<UdpSocket> = {
+  state: 'UDP socket',
+  frames: SOCKET_FRAMES,
+  opensLate: true,
+  isOpen: (socket) => {
+    try {
+      return socket.address().port > 0;
+    } catch {
+      // No property tells whether the socket is bound.
+      return false;
+    }
+  },
+  activeType: () => 'UDPWrap',
+};
+
+function streamType(stream: Socket | Server, tcpType: string): string | undefined {
+  const { _handle: outer } = stream as { readonly _handle?: Handle | null };
+  // The handle of TLS wraps the handle of its connection.
+  const handle = outer?._parent ?? outer;
+  if (handle?.hasRef?.() === false) return undefined;
+  return handle?.constructor.name === 'Pipe' ? 'PipeWrap' : tcpType;
 }

@@ -16,4 +16,5 @@ export { flameGraphPage } from '../format/flame-graph-page.js';
 export { parseProfileInteger } from '../profiler/profile-integer.js';
 export { ownFrames } from '../goroutine/activities.js';
 export { followStep } from '../goroutine/follow-step.js';
+export { resourceSampler } from '../goroutine/track-origins.js';
 export { frameTitle } from '../format/shown-stack.js';

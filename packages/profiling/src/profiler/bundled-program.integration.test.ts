@@ -2,16 +2,11 @@ import { beforeAll, describe, expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
 import { execFile } from 'node:child_process';
 import { rm } from 'node:fs/promises';
-import { join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { bundleProgram } from '../testing/bundle-program.js';
 import { decodeProfile } from '../testing/decode-profile.js';
 
 const run = promisify(execFile);
-const ESBUILD = fileURLToPath(new URL('../../../../node_modules/.bin/esbuild', import.meta.url));
-const PROGRAM = fileURLToPath(new URL('../testing/profiled-program.ts', import.meta.url));
-const WORKER_PROGRAM = fileURLToPath(new URL('../testing/worker-program.ts', import.meta.url));
-const STALLING_PROGRAM = fileURLToPath(new URL('../testing/stalling-program.ts', import.meta.url));
 
 interface Outcome {
   readonly profile?: string;
@@ -25,14 +20,7 @@ let bundle: string;
 
 beforeAll(async () => {
   directory = createTempDirectory();
-  bundle = join(directory, 'program.mjs');
-  const options = ['--bundle', '--format=esm', '--platform=node', '--sourcemap', '--conditions=@steppe/source'];
-  // CommonJS modules in the bundle need `require`.
-  const banner =
-    "--banner:js=import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
-  await run(ESBUILD, [PROGRAM, ...options, banner, '--log-level=error', `--outfile=${bundle}`]);
-  await run(ESBUILD, [WORKER_PROGRAM, ...options, banner, '--log-level=error', `--outfile=${directory}/worker.mjs`]);
-  await run(ESBUILD, [STALLING_PROGRAM, ...options, banner, '--log-level=error', `--outfile=${directory}/stall.mjs`]);
+  bundle = await bundleProgram('profiled-program', directory);
 });
 
 const runProgram = async (...flags: string[]): Promise<Outcome> => {
@@ -66,12 +54,12 @@ describe('a program built with source maps', () => {
     await rm(`${bundle}.map`);
     const { profile = '' } = await runProgram();
     const stacks = decodeProfile(Buffer.from(profile, 'base64')).samples.flatMap(({ stack }) => stack);
-    expect(stacks.join('\n')).toMatch(/burnInHotFunction \/\S+\/program\.mjs:\d+/);
+    expect(stacks.join('\n')).toMatch(/burnInHotFunction \/\S+\/profiled-program\.mjs:\d+/);
   });
 });
 
 test('a worker thread takes each kind of profile', async () => {
-  const { stdout } = await run(process.execPath, [join(directory, 'worker.mjs')], { maxBuffer: 16_777_216 });
+  const { stdout } = await run(process.execPath, [await bundleProgram('worker-program', directory)], { maxBuffer: 16_777_216 });
   const [threads, heap, cpu, allocs, trace] = JSON.parse(stdout) as string[];
   expect(threads).toContain('worker 1');
   for (const profile of [heap, cpu, allocs]) expect(profile).toMatch(/\bwork\b/);
@@ -79,6 +67,6 @@ test('a worker thread takes each kind of profile', async () => {
 });
 
 test('the stall watch does not freeze a program in which a profiled thread ends during a synchronous call', async () => {
-  const { stdout } = await run(process.execPath, [join(directory, 'stall.mjs')]);
+  const { stdout } = await run(process.execPath, [await bundleProgram('stalling-program', directory)]);
   expect(stdout).toContain('execFileSync\ncallSynchronously');
 });

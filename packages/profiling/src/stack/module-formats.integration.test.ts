@@ -27,7 +27,8 @@ beforeAll(async () => {
 });
 
 async function framesOf(script: string): Promise<Record<string, string[]>> {
-  return JSON.parse(await runNode(program, join(directory, script))) as Record<string, string[]>;
+  // V8 attributes a loop that it has compiled before a capture to its caller.
+  return JSON.parse(await runNode('--max-opt=0', program, join(directory, script))) as Record<string, string[]>;
 }
 
 const EXPECTED = {

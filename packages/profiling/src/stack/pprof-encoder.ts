@@ -1,7 +1,9 @@
+import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { msToNanoseconds } from '@steppe/values';
 import { promisify } from 'node:util';
 import { gzip } from 'node:zlib';
 import {
+  emptyTableToken,
   Function as PprofFunction,
   Label,
   Line,
@@ -11,18 +13,22 @@ import {
   Sample,
   StringTable,
   ValueType,
+  type ProfileInput,
 } from 'pprof-format';
 import { FrameTable, addressOf } from './frame-table.js';
+import { runInSlices } from './run-in-slices.js';
 import type { Frame, StackProfile, StackSample, ValueType as ValueTypeName } from './stack-profile.js';
 
 const gzipAsync = promisify(gzip);
 
 /** Name of the only mapping, which viewers show as the program name. */
 const PROGRAM = 'steppe';
+/** The entries of a list that one step encodes. */
+const STEP_ENTRIES = 16;
 
 /** Encodes a profile as a gzipped profile.proto for `go tool pprof`. */
 export async function encodePprof(profile: StackProfile): Promise<Uint8Array> {
-  return gzipAsync(new PprofEncoder().encode(profile));
+  return gzipAsync(await runInSlices(new PprofEncoder().encode(profile)));
 }
 
 class PprofEncoder {
@@ -33,13 +39,19 @@ class PprofEncoder {
   readonly #functions: PprofFunction[] = [];
   readonly #namesakes = new Map<string, { readonly entry: PprofFunction; readonly file: string }[]>();
 
-  encode(profile: StackProfile): Uint8Array {
+  /** Readers of Protocol Buffers merge concatenated messages, so the long lists are encoded in pieces. */
+  *encode(profile: StackProfile): Steps<Uint8Array> {
+    const samples = yield* pieces(profile.samples, (some) => ({ sample: some.map((each) => this.#sample(each)) }));
+    yield* this.#qualifyNamesakes();
+    const locations = yield* pieces(this.#locations, (location) => ({ location }));
+    const functions = yield* pieces(this.#functions, (some) => ({ function: some }));
+    return Buffer.concat([this.#head(profile), samples, locations, functions]);
+  }
+
+  #head(profile: StackProfile): Uint8Array {
     const { defaultSampleType } = profile;
-    const sample = profile.samples.map((each) => this.#sample(each));
-    this.#qualifyNamesakes();
     return new Profile({
       sampleType: profile.sampleTypes.map((type) => this.#valueType(type)),
-      sample,
       mapping: [
         new Mapping({
           id: 1,
@@ -50,8 +62,6 @@ class PprofEncoder {
           hasLineNumbers: true,
         }),
       ],
-      location: this.#locations,
-      function: this.#functions,
       timeNanos: msToNanoseconds(profile.timeMs),
       durationNanos: msToNanoseconds(profile.durationMs),
       periodType: this.#valueType(profile.periodType),
@@ -103,12 +113,22 @@ class PprofEncoder {
   }
 
   /** `go tool pprof` has one row for each name, so functions of the same name get their files appended. */
-  #qualifyNamesakes(): void {
-    for (const [functionName, namesakes] of this.#namesakes) {
-      if (namesakes.length === 1) continue;
+  #qualifyNamesakes(): Steps<void> {
+    return eachInSteps(this.#namesakes, ([functionName, namesakes]) => {
+      if (namesakes.length === 1) return;
       for (const { entry, file } of namesakes) {
         if (file !== '') entry.name = this.#strings.dedup(`${functionName} ${file}`);
       }
-    }
+    });
   }
+}
+
+function* pieces<T>(entries: readonly T[], fieldOf: (some: T[]) => ProfileInput): Steps<Uint8Array> {
+  const encoded: Uint8Array[] = [];
+  for (let from = 0; from < entries.length; from += STEP_ENTRIES) {
+    const field = fieldOf(entries.slice(from, from + STEP_ENTRIES));
+    encoded.push(new Profile({ ...field, stringTable: new StringTable(emptyTableToken) }).encode());
+    yield;
+  }
+  return Buffer.concat(encoded);
 }

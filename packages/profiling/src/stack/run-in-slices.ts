@@ -3,13 +3,19 @@ import { setImmediate } from 'node:timers/promises';
 
 const SLICE_MS = 2;
 
+let lastTurn: Promise<void> = Promise.resolve();
+
+/** Resolves in a turn of the event loop that no other caller gets, so that the work of parallel profiles does not add up. */
+export const ownTurn = (): Promise<void> => (lastTurn = lastTurn.then(() => setImmediate()));
+
 /** Runs long work, and lets the event loop serve others between slices of real time. */
 export async function runInSlices<T>(steps: Steps<T>): Promise<T> {
-  for (let since = performance.now(); ; ) {
-    const { done, value } = steps.next();
-    if (done === true) return value;
-    if (performance.now() - since < SLICE_MS) continue;
-    await setImmediate();
-    since = performance.now();
+  for (;;) {
+    await ownTurn();
+    const endMs = performance.now() + SLICE_MS;
+    do {
+      const { done, value } = steps.next();
+      if (done === true) return value;
+    } while (performance.now() < endMs);
   }
 }

@@ -18,7 +18,7 @@ test.each([
   const script = pathToFileURL(`${createTempDirectory()}/a.js`);
   writeFileSync(new URL('other.map', script), MAP);
   writeFileSync(script, `run();\n//# sourceMappingURL=${link}\n`);
-  const entry = { generatedLine: 0, originalSource: new URL('a.ts', script).href, originalLine: 2 };
+  const entry = { generatedLine: 0, generatedColumn: 0, originalSource: new URL('a.ts', script).href, originalLine: 2 };
   expect(new SourceMapFiles().find(script.href)?.findEntry(0, 0)).toEqual(isFound ? entry : undefined);
 });
 

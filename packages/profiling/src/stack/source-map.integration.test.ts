@@ -16,11 +16,12 @@ describe('SourceMap', () => {
     // Line 0: columns 0 and 4 of a.ts lines 0 and 2; line 1 has none; line 2: column 2 of b.ts line 1.
     const map = createMap('AAAA,IAEA;;ECDA');
     const a = { generatedLine: 0, originalSource: 'file:///app/src/a.ts' };
-    expect(map.findEntry(0, 3)).toEqual({ ...a, originalLine: 0 });
-    expect(map.findEntry(0, 99)).toEqual({ ...a, originalLine: 2 });
-    expect(map.findEntry(1, 5)).toEqual({ ...a, originalLine: 2 });
+    expect(map.findEntry(0, 3)).toEqual({ ...a, generatedColumn: 0, originalLine: 0 });
+    expect(map.findEntry(0, 99)).toEqual({ ...a, generatedColumn: 4, originalLine: 2 });
+    expect(map.findEntry(1, 5)).toEqual({ ...a, generatedColumn: 4, originalLine: 2 });
     expect(map.findEntry(2, 2)).toEqual({
       generatedLine: 2,
+      generatedColumn: 2,
       originalSource: 'file:///app/dist/b.ts',
       originalLine: 1,
     });

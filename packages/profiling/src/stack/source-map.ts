@@ -61,8 +61,8 @@ export class SourceMap implements SourceMapLookup {
     const originalSource = sources[source];
     if (originalSource === undefined) return {};
     while ((starts[generatedLine] ?? 0) >= low) generatedLine -= 1;
-    const entry = { generatedLine, originalSource, originalLine };
-    return name === NONE ? entry : { ...entry, generatedColumn, name: names[name] };
+    const entry = { generatedLine, generatedColumn, originalSource, originalLine };
+    return name === NONE ? entry : { ...entry, name: names[name] };
   }
 }
 

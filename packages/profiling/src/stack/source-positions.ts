@@ -37,6 +37,7 @@ interface MapEntry {
 
 /** What stands between a function's name and V8's position of it: nothing, as in `f(`, or `=`, `:` or ` = `. */
 const NAME_GAPS = [0, 1, 3];
+const KEYWORD_LENGTHS = ['function ', 'function* ', 'async function ', 'async function* '].map(({ length }) => length);
 /** A column beyond this is in a minified script, whose lines do not tell functions apart. */
 const MINIFIED_COLUMN = 500;
 /** All users of a thread share the maps, which take megabytes. */
@@ -75,6 +76,8 @@ export class SourcePositions {
   frameAt(callFrame: CallFrame, line: number): Frame {
     const { url } = callFrame;
     const beginning = this.frameOf(callFrame);
+    // In a minified script, other functions share this line.
+    if (line === callFrame.lineNumber + 1) return beginning;
     // The column is unknown. An entry on an earlier line means that this line has no entry at its start.
     const entry = this.#entry(url, line - 1, 0, true) ?? this.#entry(url, line - 1, Number.MAX_SAFE_INTEGER);
     const place = entry ?? { file: this.#pathOf(url), line };
@@ -86,16 +89,23 @@ export class SourcePositions {
     return this.#entry(url, lineNumber, columnNumber) ?? { file: this.#pathOf(url), line: lineNumber + 1 };
   }
 
-  /** The name that a bundler has changed. V8 places a function at its parameters, which follow the name. */
-  #originalName({ functionName, url, lineNumber, columnNumber, start }: CallFrame): string | undefined {
-    const map = start === undefined ? this.#findSourceMap(url) : undefined;
-    for (const gap of NAME_GAPS) {
-      const column = columnNumber - gap - functionName.length;
+  /** The name that a bundler has changed. V8 places a function at its parameters, and a stack trace at its keyword. */
+  #originalName({ functionName, url, start, ...position }: CallFrame): string | undefined {
+    const map = this.#findSourceMap(url);
+    const { lineNumber, columnNumber } = start ?? position;
+    const entryUpTo = (column: number): MapEntry | undefined => {
       const entry = column < 0 ? undefined : map?.findEntry(lineNumber, column);
-      if (!isMapEntry(entry) || entry.generatedLine !== lineNumber || entry.generatedColumn !== column) continue;
-      if (typeof entry.name === 'string') return entry.name;
-    }
-    return undefined;
+      return isMapEntry(entry) && entry.generatedLine === lineNumber ? entry : undefined;
+    };
+    const isEntry = (column: number): boolean => entryUpTo(column)?.generatedColumn === column;
+    // A keyword is one token, whereas the parameters of an arrow function have entries of their own.
+    const declared = (start === undefined ? [] : KEYWORD_LENGTHS)
+      .map((length) => columnNumber + length)
+      .find((column) => isEntry(column) && entryUpTo(column - 1)?.generatedColumn === columnNumber);
+    const columns =
+      declared === undefined ? NAME_GAPS.map((gap) => columnNumber - gap - functionName.length) : [declared];
+    const names = columns.filter(isEntry).map((column) => entryUpTo(column)?.name);
+    return names.find((name) => typeof name === 'string');
   }
 
   #entry(url: string, line: number, column: number, sameLine = false): { file: string; line: number } | undefined {

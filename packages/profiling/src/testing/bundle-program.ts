@@ -6,7 +6,7 @@ import { promisify } from 'node:util';
 const run = promisify(execFile);
 const ESBUILD = fileURLToPath(new URL('../../../../node_modules/.bin/esbuild', import.meta.url));
 /** CommonJS modules in the bundle need `require`. */
-const BANNER = "import { createRequire } from 'node:module'; const require = createRequire(import.meta.url);";
+const BANNER = "const require = process.getBuiltinModule('node:module').createRequire(import.meta.url);";
 
 export async function runEsbuild(source: string, target: string, options: readonly string[]): Promise<void> {
   await run(ESBUILD, [source, ...options, '--log-level=error', `--outfile=${target}`]);

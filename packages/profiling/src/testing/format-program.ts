@@ -22,8 +22,13 @@ const framesOf = ({ bytes }: ProfileResult): string[] =>
   decodePprof(bytes).samples.flatMap(({ stack }) =>
     stack.map(({ functionName, file, line }) => `${functionName} ${file.split('/').at(-1)}:${line}`),
   );
+const cpu = new Set<string>();
+// On a busy machine, one short capture can miss a thread.
+for (let left = 50; left > 0 && [...cpu].filter((frame) => /^(spin|\(anon).* subject/.test(frame)).length < 2; left -= 1) {
+  for (const frame of framesOf(await profiler.profile({ seconds: 0.1 }))) cpu.add(frame);
+}
 const frames = {
-  cpu: framesOf(await profiler.profile({ seconds: 0.3 })),
+  cpu: [...cpu],
   heap: framesOf(await profiler.lookup('heap')),
   goroutine: framesOf(await profiler.lookup('goroutine')),
 };

@@ -1,13 +1,15 @@
 // Leaks timers and sockets, hangs in steps, and prints its goroutine profile. A comment marks each line to be found.
-import { once } from 'node:events';
+import { createSocket } from 'node:dgram';
+import { EventEmitter, once } from 'node:events';
 import { get } from 'node:http';
 import { createServer, type AddressInfo } from 'node:net';
 import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
-import { followStep } from '../goroutine/follow-step.js';
-import { createProfiler, trackOrigins } from '../index.js';
+import { createProfiler, trackOrigins, trackStep } from '../index.js';
 
 const HOUR_MS = 3_600_000;
 const pending = new Promise(() => undefined);
+
+const movedOn = new EventEmitter();
 
 trackOrigins();
 const profiler = createProfiler();
@@ -30,6 +32,20 @@ function leakRequests(port: number): void {
 
 function listen() {
   return createServer().listen(0, '127.0.0.1'); // listen
+}
+
+function bind() {
+  return createSocket('udp4').bind(0, '127.0.0.1'); // bind
+}
+
+/** Creates more promises than are followed, while one that was followed is still pending. */
+// biome-ignore format: the marker must stay on the first line
+async function moveOn(): Promise<void> { // moveOn
+  const passing = sleep(1);
+  for (let i = 0; i < 2_000; i += 1) void Promise.resolve();
+  await passing;
+  movedOn.emit('done');
+  await pending;
 }
 
 async function waitForLicense(): Promise<void> {
@@ -60,10 +76,19 @@ leakSleeps();
 const [server, closed] = [listen(), listen()];
 await Promise.all([once(server, 'listening'), once(closed, 'listening')]);
 await once(closed.close(), 'close');
+const [, closedUdp] = [bind(), bind()];
+await once(closedUdp, 'listening');
+closedUdp.close();
 leakRequests((server.address() as AddressInfo).port);
-for (const step of [startLate, awaitShared, neverSettle]) followStep(`step ${step.name}`, step);
-await followStep('step that ends', async () => {
+await new Promise<void>((resolve) => {
+  let left = 30;
+  server.on('connection', () => (left -= 1) === 0 && resolve());
+});
+void trackStep('step moveOn', moveOn);
+await once(movedOn, 'done');
+for (const step of [startLate, awaitShared, neverSettle]) void trackStep(`step ${step.name}`, step);
+await trackStep('step that ends', async () => {
   for (let i = 0; i < 10; i += 1) await setImmediate();
-}).result;
+});
 const { bytes } = await profiler.lookup('goroutine');
 process.stdout.write(Buffer.from(bytes).toString('base64'), () => process.exit(0));

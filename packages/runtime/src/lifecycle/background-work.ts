@@ -11,7 +11,7 @@ export type WorkKind = 'step' | 'task' | 'request';
 /** Work that never ends must not fill the memory. */
 const MAX_LISTED = 100_000;
 const listed = new Set<BackgroundWork>();
-let unlisted = 0;
+let overflow = 0;
 
 /** An entry in the list of this thread's work, which the profile `goroutine` shows. Its owner must end it. */
 export class BackgroundWork {
@@ -28,7 +28,7 @@ export class BackgroundWork {
     this.name = name;
     this.state = state;
     this.origin = origin;
-    if (this.#isUnlisted) unlisted += 1;
+    if (this.#isUnlisted) overflow += 1;
     else listed.add(this);
   }
 
@@ -38,8 +38,8 @@ export class BackgroundWork {
   }
 
   /** The work that has not ended, oldest first, and the number of entries that did not fit. */
-  static list(): { readonly all: readonly BackgroundWork[]; readonly unlisted: number } {
-    return { all: [...listed], unlisted };
+  static list(): { readonly all: readonly BackgroundWork[]; readonly overflow: number } {
+    return { all: [...listed], overflow };
   }
 
   get ageMs(): number {
@@ -49,14 +49,15 @@ export class BackgroundWork {
   /** Later calls do nothing. */
   end(): void {
     listed.delete(this);
-    if (this.#isUnlisted) unlisted -= 1;
+    if (this.#isUnlisted) overflow -= 1;
     this.#isUnlisted = false;
   }
 
   /** Ends the entry when `result` settles. @returns `result` itself */
   until<T>(result: Promise<T>): Promise<T> {
     const end = (): void => this.end();
-    result.then(end, end);
+    // Extensions need not return a real promise.
+    Promise.resolve(result).then(end, end);
     return result;
   }
 }

@@ -1,5 +1,5 @@
 import type { SourcePositions } from '@steppe/profiling';
-import { followStep, frameTitle, ownFrames } from '@steppe/profiling/internal';
+import { followStep, frameTitle, ownFrames, resourceSampler } from '@steppe/profiling/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { onAbort, type StackCall } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -39,6 +39,7 @@ export class CallWatch {
   readonly #watched = new Set<() => void>();
   /** By method, so that many tasks or frequent calls do not flood the log. */
   readonly #warnedAtMs = new Map<string, number>();
+  readonly #called = new Set<string>();
   #isClosed = false;
 
   /** @param resolveDeps - called late, because added modules may replace the clock and the logger */
@@ -52,9 +53,9 @@ export class CallWatch {
    */
   watch<T>(call: string, step: () => Promise<T>, limit: CallLimit): Promise<T> {
     if (this.#isClosed) return step();
-    const followed = followStep(call, step);
-    const { result } = followed;
     const { clock } = (this.#deps ??= this.#resolveDeps());
+    const followed = followStep(call, step, this.#isSuspect(call, clock.monotonic()));
+    const { result } = followed;
     const { timeoutMs, signal, deadline, expectedMs = 0, consequence } = limit;
     const startMs = clock.monotonic();
     return new Promise((resolve, reject) => {
@@ -91,6 +92,15 @@ export class CallWatch {
   close(): void {
     this.#isClosed = true;
     for (const release of this.#watched) release();
+  }
+
+  /** Tracing slows down all promises, so only the first call of a method is traced, and those after a recent warning. */
+  #isSuspect(call: string, nowMs: number): boolean {
+    // An embedded agent leaves the promises of its host alone, unless that tracks origins.
+    if (resourceSampler() === undefined) return false;
+    const isFirst = !this.#called.has(call);
+    this.#called.add(call);
+    return isFirst || nowMs - (this.#warnedAtMs.get(call) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY_MS;
   }
 
   #warn(call: string, startMs: number, calls: readonly StackCall[]): void {
