@@ -30,8 +30,8 @@ const MAX_ENTRIES = 1_000;
 const ABOVE_LIMIT = 'tasks above the limit of the registry';
 /** Fewer samples of one place are counted as they are, because an estimate could make a single timer look like a leak. */
 const SAMPLES_TO_ESTIMATE = 4;
-/** Frames that only pass a call on: those of Node.js and V8, and of the clock of `@steppe/runtime`. */
-const PLUMBING = /^node:|^$|\/clock\/(?:system-)?clock\.[jt]s$/;
+/** The files of Node.js and V8, and those of `@steppe/runtime`, which only pass a call on. */
+const [BUILT_IN, PLUMBING] = [/^node:|^$/, /@steppe\/runtime\/|packages\/runtime\/src\/(?:clock|lifecycle|waiting)\//];
 
 /** Lists the threads, then the steps, which are the likely cause of a hang, and then the most numerous activities. */
 export function* listActivities(workers: readonly ThreadStack[], sources: ActivitySources): Steps<Activity[]> {
@@ -46,8 +46,9 @@ export function* listActivities(workers: readonly ThreadStack[], sources: Activi
 
 /** The frames of a stack, from the first one of the program's own code. */
 export function ownFrames(frames: readonly Frame[]): readonly Frame[] {
-  const first = frames.findIndex(({ file }) => !PLUMBING.test(file));
-  return first === -1 ? [] : frames.slice(first);
+  const loaded = frames.filter(({ file }) => !BUILT_IN.test(file));
+  const first = loaded.find(({ file }) => !PLUMBING.test(file)) ?? loaded[0];
+  return first === undefined ? [] : frames.slice(frames.indexOf(first));
 }
 
 const named = (functionName: string): Frame => ({ functionName, file: '', line: 0 });

@@ -32,7 +32,7 @@ test.each([
 });
 
 test('estimates a large leak from samples, and counts nothing twice', () => {
-  expect([...samplesIn('libuv.TCPSocketWrap'), ...samplesIn('libuv.UDPWrap')]).toEqual([]);
+  expect(['TCPSocketWrap', 'TCPServerWrap', 'UDPWrap'].flatMap((type) => samplesIn(`libuv.${type}`))).toEqual([]);
   const [leak] = samplesIn('leakIntervals');
   expect([leak?.stack[0], leak?.labels?.['callback']]).toEqual([markedFrame('leakIntervals'), 'poll']);
   const [count = 0, rest = 0] = [leak?.values[0], samplesIn('libuv.Timeout')[0]?.values[0]];

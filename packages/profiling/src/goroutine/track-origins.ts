@@ -1,3 +1,4 @@
+import { asyncWrapProviders } from 'node:async_hooks';
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server, Socket } from 'node:net';
 import { ResourceSampler, type ResourceKind } from './resource-sampler.js';
@@ -20,6 +21,7 @@ interface Timer extends Pick<NodeJS.Timeout, 'hasRef'> {
 interface Handle {
   readonly _parent?: Handle;
   hasRef?(): boolean;
+  getProviderType?(): number;
 }
 
 /** `undefined` unless {@link trackOrigins} was called. */
@@ -89,7 +91,7 @@ const CONNECTION: ResourceKind<Socket> = {
   state: 'connection',
   frames: SOCKET_FRAMES,
   isOpen: ({ destroyed }) => !destroyed,
-  activeType: (socket) => streamType(socket, 'TCPSocketWrap'),
+  activeType: streamType,
 };
 
 const LISTENER: ResourceKind<Server & { readonly _connections?: number }> = {
@@ -97,7 +99,7 @@ const LISTENER: ResourceKind<Server & { readonly _connections?: number }> = {
   frames: SOCKET_FRAMES,
   opensLate: true,
   isOpen: ({ listening }) => listening,
-  activeType: (server) => streamType(server, 'TCPServerWrap'),
+  activeType: streamType,
   acceptedBy: (server) => server._connections ?? 0,
 };
 
@@ -116,10 +118,12 @@ const UDP_SOCKET: ResourceKind<UdpSocket> = {
   activeType: () => 'UDPWrap',
 };
 
-function streamType(stream: Socket | Server, tcpType: string): string | undefined {
+function streamType(stream: Socket | Server): string | undefined {
   const { _handle: outer } = stream as { readonly _handle?: Handle | null };
   // The handle of TLS wraps the handle of its connection.
   const handle = outer?._parent ?? outer;
   if (handle?.hasRef?.() === false) return undefined;
-  return handle?.constructor.name === 'Pipe' ? 'PipeWrap' : tcpType;
+  if (handle?.constructor.name === 'Pipe') return 'PipeWrap';
+  // A listener that was received from another process has the type of a connection.
+  return handle?.getProviderType?.() === asyncWrapProviders.TCPSERVERWRAP ? 'TCPServerWrap' : 'TCPSocketWrap';
 }

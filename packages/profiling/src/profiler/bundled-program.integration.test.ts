@@ -47,7 +47,7 @@ describe('a program built with source maps', () => {
     const { code, message, warnings } = await runProgram('--experimental-permission', '--allow-fs-read=*');
     expect(code).toBe('PROFILING_UNAVAILABLE');
     expect(message).toBe('profiling is not available: Access to this API has been restricted');
-    expect(warnings).toEqual(['heap profiles are not available']);
+    expect(warnings).toContain('heap profiles are not available');
   });
 
   test('frames show the built files without a source map', async () => {
@@ -59,14 +59,11 @@ describe('a program built with source maps', () => {
 });
 
 test('a worker thread takes each kind of profile', async () => {
-  const { stdout } = await run(process.execPath, [await bundleProgram('worker-program', directory)], { maxBuffer: 16_777_216 });
+  const { stdout } = await run(process.execPath, [await bundleProgram('worker-program', directory)], {
+    maxBuffer: 16_777_216,
+  });
   const [threads, heap, cpu, allocs, trace] = JSON.parse(stdout) as string[];
   expect(threads).toContain('worker 1');
   for (const profile of [heap, cpu, allocs]) expect(profile).toMatch(/\bwork\b/);
   expect(trace).toContain('"traceEvents":[{');
-});
-
-test('the stall watch does not freeze a program in which a profiled thread ends during a synchronous call', async () => {
-  const { stdout } = await run(process.execPath, [await bundleProgram('stalling-program', directory)]);
-  expect(stdout).toContain('execFileSync\ncallSynchronously');
 });

@@ -58,7 +58,9 @@ export class SourcePositions {
 
   /** The first line of a function, or the line of a call. An anonymous function is named by its file and first line. */
   frameOf(callFrame: CallFrame): Frame {
-    const { functionName, url, start } = callFrame;
+    const { url, start } = callFrame;
+    // V8 can name an anonymous function after the properties of unrelated statements.
+    const functionName = callFrame.functionName.includes('.#') ? '' : callFrame.functionName;
     if (url === '') return { functionName: functionName || '(anonymous)', file: '', line: 0 };
     const place = this.#placeOf(url, callFrame);
     if (functionName !== '') return { functionName: this.#originalName(callFrame) ?? functionName, ...place };

@@ -24,7 +24,11 @@ const framesOf = ({ bytes }: ProfileResult): string[] =>
   );
 const cpu = new Set<string>();
 // On a busy machine, one short capture can miss a thread.
-for (let left = 50; left > 0 && [...cpu].filter((frame) => /^(spin|\(anon).* subject/.test(frame)).length < 2; left -= 1) {
+for (
+  let left = 50;
+  left > 0 && [...cpu].filter((frame) => /^(spin|\(anon).* subject/.test(frame)).length < 2;
+  left -= 1
+) {
   for (const frame of framesOf(await profiler.profile({ seconds: 0.1 }))) cpu.add(frame);
 }
 const frames = {

@@ -34,7 +34,7 @@ export class BackgroundWork {
 
   /** Lists a loop until it has ended. @returns `running` itself */
   static loop<T>(name: string, running: Promise<T>): Promise<T> {
-    return new BackgroundWork('task', name, 'running').until(running);
+    return new BackgroundWork('task', name, 'active').until(running);
   }
 
   /** The work that has not ended, oldest first, and the number of entries that did not fit. */

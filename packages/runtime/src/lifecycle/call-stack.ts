@@ -40,8 +40,9 @@ export class CallStack {
   }
 }
 
-const callOf = (site: NodeJS.CallSite): StackCall => ({
-  functionName: site.getFunctionName() ?? '',
+const callOf = (site: NodeJS.CallSite, index: number, sites: readonly NodeJS.CallSite[]): StackCall => ({
+  // V8 names the executor of a promise after an assignment in or near it.
+  functionName: sites[index + 1]?.getFunctionName() === 'Promise' ? '' : (site.getFunctionName() ?? ''),
   url: site.getFileName() ?? '',
   lineNumber: (site.getLineNumber() ?? 0) - 1,
   columnNumber: (site.getColumnNumber() ?? 1) - 1,

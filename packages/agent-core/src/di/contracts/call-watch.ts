@@ -1,5 +1,5 @@
 import type { SourcePositions } from '@steppe/profiling';
-import { followStep, frameTitle, ownFrames, resourceSampler } from '@steppe/profiling/internal';
+import { followStep, frameTitle, ownFrames } from '@steppe/profiling/internal';
 import type { Clock, Logger, Timer } from '@steppe/runtime';
 import { onAbort, type StackCall } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -15,6 +15,8 @@ export interface CallWatchDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly positions: SourcePositions;
+  /** Whether a hook on the promises of the process may find out where a call waits. */
+  readonly mayTrace: boolean;
 }
 
 export interface CallLimit {
@@ -53,8 +55,8 @@ export class CallWatch {
    */
   watch<T>(call: string, step: () => Promise<T>, limit: CallLimit): Promise<T> {
     if (this.#isClosed) return step();
-    const { clock } = (this.#deps ??= this.#resolveDeps());
-    const followed = followStep(call, step, this.#isSuspect(call, clock.monotonic()));
+    const { clock, mayTrace } = (this.#deps ??= this.#resolveDeps());
+    const followed = followStep(call, step, mayTrace && this.#isSuspect(call, clock.monotonic()));
     const { result } = followed;
     const { timeoutMs, signal, deadline, expectedMs = 0, consequence } = limit;
     const startMs = clock.monotonic();
@@ -96,8 +98,6 @@ export class CallWatch {
 
   /** Tracing slows down all promises, so only the first call of a method is traced, and those after a recent warning. */
   #isSuspect(call: string, nowMs: number): boolean {
-    // An embedded agent leaves the promises of its host alone, unless that tracks origins.
-    if (resourceSampler() === undefined) return false;
     const isFirst = !this.#called.has(call);
     this.#called.add(call);
     return isFirst || nowMs - (this.#warnedAtMs.get(call) ?? Number.NEGATIVE_INFINITY) < WARN_EVERY_MS;

@@ -1,7 +1,7 @@
 import { expect, jest, test } from '@jest/globals';
 import type { AllocationHook, RunningTask, TaskDriver, TaskStart } from '@steppe/client';
 import { SourcePositions } from '@steppe/profiling';
-import { Deferred, silentLogger, type Logger } from '@steppe/runtime';
+import { Deferred, silentLogger, type Logger, type Startable } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
 import { viewOf } from '@steppe/values/internal';
@@ -19,6 +19,7 @@ function limit(point: string, contribution: object) {
   const warn = jest.fn<Logger['warn']>();
   const calls = new CallWatch(() => ({
     clock,
+    mayTrace: true,
     positions: new SourcePositions(),
     logger: viewOf(silentLogger, new Map([['warn', warn]])),
   }));
@@ -128,4 +129,29 @@ test('slow calls of one method share a warning every ten minutes, until the agen
     ['15s', '10m15s'].map((waited) => ['still waiting for a contribution', { call: 'acme: start()', waited }]),
   );
   expect(outcomes.map(({ state }) => state)).toEqual(['pending', 'pending']);
+});
+
+test('a stop that misses its deadline is logged at once, with the place where it waits', async () => {
+  const flushQueue = async (): Promise<void> => {
+    await Promise.resolve();
+    await never();
+  };
+  const { view, clock, warn, abort, start } = limit('runtime/Startable', { stop: async () => await flushQueue() });
+  void (view as unknown as Startable).stop(start);
+  await clock.advance(5_000);
+  abort.abort();
+  const at = expect.stringMatching(/^never \S+ < flushQueue \S+time-limits\.test\.ts:\d+/);
+  expect(warn.mock.calls).toEqual([['still waiting for a contribution', { call: 'acme: stop()', waited: '5s', at }]]);
+});
+
+test('a method that has been called before is traced only after a warning', async () => {
+  const { view, clock, warn, start } = limit('client/TaskDriver', {
+    prefetch: jest.fn(never).mockResolvedValueOnce(undefined as never),
+  });
+  await view.prefetch?.(start as never);
+  for (let call = 0; call < 2; call += 1) {
+    void view.prefetch?.(start as never);
+    await clock.advance(330_000);
+  }
+  expect(warn.mock.calls.slice(0, 2).map(([, fields]) => Object.hasOwn(Object(fields), 'at'))).toEqual([false, true]);
 });

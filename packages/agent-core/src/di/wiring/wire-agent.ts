@@ -1,6 +1,7 @@
 import { AgentConfig } from '@steppe/config/di';
 import { SourcePositions as DefaultPositions } from '@steppe/profiling';
 import { SourcePositions } from '@steppe/profiling/di';
+import { resourceSampler } from '@steppe/profiling/internal';
 import { silentLogger, SystemClock } from '@steppe/runtime';
 import { Clock, Logger } from '@steppe/runtime/di';
 import { CONTRIBUTION_GUARD, type ContributionGuard } from '@steppe/runtime/internal';
@@ -31,6 +32,8 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     clock: container.get(Clock),
     positions: container.get(SourcePositions, { optional: true }) ?? new DefaultPositions(),
     logger: container.get(Logger).named('agent'),
+    // An embedded agent leaves the promises of its host alone, unless that tracks origins.
+    mayTrace: resourceSampler() !== undefined,
   }));
   const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });
   const loader = new ModuleLoader(container, services);
