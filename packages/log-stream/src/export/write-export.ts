@@ -1,6 +1,7 @@
-import { Gate, type Clock } from '@steppe/runtime';
+import type { Clock } from '@steppe/runtime';
 import type { ByteSink } from '../monitor/byte-sink.js';
 import { FrameWriter } from '../monitor/frame-writer.js';
+import { streamTo } from '../monitor/gated-sink.js';
 import { openLogFile } from './log-file-source.js';
 
 /** Nomad reads its sources in chunks of this size, which determines the offsets of the frames. */
@@ -19,40 +20,27 @@ export interface ExportOptions {
  * The offset of a frame is the number of bytes read when it was started, in chunks of 512: 512, 1536, 2560 … Resolves at
  * the end of the data or when the signal aborts; rejects with errors of the source.
  */
-export async function writeExport(
+export function writeExport(
   source: AsyncIterable<Uint8Array>,
   sink: ByteSink,
   { plain, signal, clock }: ExportOptions,
 ): Promise<void> {
-  const gate = new Gate();
-  const onUnblocked = (): void => gate.open();
-  const onAbort = (): void => gate.close();
-  const frames = new FrameWriter({ plain, fileEvent: '', wholeCharacters: false }, { clock, sink, onUnblocked });
-  const unblocked = async (): Promise<void> => {
-    if (!frames.blocked || signal.aborted) return;
-    gate.shut();
-    await gate.passed();
-  };
-  signal.addEventListener('abort', onAbort, { once: true });
-  try {
-    let read = 0;
-    for await (const chunk of source) {
-      for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
-        const piece = chunk.subarray(start, start + PIECE_BYTES);
-        read += piece.length;
-        for (let at = 0; at < piece.length && !signal.aborted; ) {
-          await unblocked();
-          at = frames.add(piece, at, read);
+  return streamTo(sink, signal, async (out) => {
+    const frames = new FrameWriter({ plain, fileEvent: '', wholeCharacters: false }, { clock, out });
+    try {
+      let read = 0;
+      for await (const chunk of source) {
+        for (let start = 0; start < chunk.length; start += PIECE_BYTES) {
+          const piece = chunk.subarray(start, start + PIECE_BYTES);
+          await frames.write(piece, (read += piece.length));
         }
+        if (out.over.aborted) return;
       }
-      if (signal.aborted) return;
+      await frames.end();
+    } finally {
+      frames.close();
     }
-    await unblocked();
-    if (!signal.aborted) frames.flush();
-  } finally {
-    signal.removeEventListener('abort', onAbort);
-    frames.close();
-  }
+  });
 }
 
 /**

@@ -1,5 +1,5 @@
-import { AbortScope, onAbort } from '@steppe/runtime/internal';
 import type { ByteSink } from '../monitor/byte-sink.js';
+import { streamTo } from '../monitor/gated-sink.js';
 import { createItemWriter, type FollowEncoding } from './item-writer.js';
 import { LogFeed, type FeedDeps, type FeedOptions } from './log-feed.js';
 
@@ -26,32 +26,16 @@ export class FollowStream {
     const { encoding, ...options } = this.#options;
     const { clock } = this.#deps;
     const json = options.json || encoding === 'ndjson';
-    const feed = new LogFeed({ ...options, json, numbered: encoding === 'ndjson' }, this.#deps);
-    // An error of the sink in a timer must end the stream like an error here.
-    const failed = new AbortController();
-    const guarded: ByteSink = {
-      write: (bytes) => {
-        try {
-          return sink.write(bytes);
-        } catch (error) {
-          failed.abort(error);
-          return true;
-        }
-      },
-      onDrain: (callback) => sink.onDrain(callback),
-    };
-    const writer = createItemWriter(encoding, { json }, { clock, sink: guarded });
-    const scope = new AbortScope({ signals: [signal, failed.signal] });
-    const over = scope.signal;
-    onAbort(over, () => writer.close());
-    try {
-      for await (const items of feed.read({ signal: over })) await writer.write(items);
-      if (!over.aborted) await writer.end();
-    } finally {
-      scope.release();
-      writer.close();
-      feed.close();
-    }
-    if (failed.signal.aborted) throw failed.signal.reason;
+    await streamTo(sink, signal, async (out) => {
+      const feed = new LogFeed({ ...options, json, numbered: encoding === 'ndjson' }, this.#deps);
+      const writer = createItemWriter(encoding, { json }, { clock, out });
+      try {
+        for await (const items of feed.read({ signal: out.over })) await writer.write(items);
+        await writer.end();
+      } finally {
+        writer.close();
+        feed.close();
+      }
+    });
   }
 }

@@ -1,8 +1,6 @@
-import { Gate, type Clock, type Timer } from '@steppe/runtime';
 import { textField } from '../format/text-value.js';
 import type { FeedGap, FeedItem } from '../hub/record-queue.js';
-import type { ByteSink } from '../monitor/byte-sink.js';
-import { FrameWriter } from '../monitor/frame-writer.js';
+import { FrameWriter, type FrameWriterDeps } from '../monitor/frame-writer.js';
 
 /** The format of a stream of sequenced records. */
 export type FollowEncoding =
@@ -19,28 +17,24 @@ export interface ItemWriter {
   write(items: readonly FeedItem[]): Promise<void>;
   /** Called after the last item. */
   end(): Promise<void>;
-  /** Stops writing; a pending write resolves. */
+  /** Stops the timers. */
   close(): void;
-}
-
-export interface ItemWriterDeps {
-  readonly clock: Clock;
-  readonly sink: ByteSink;
 }
 
 export function createItemWriter(
   encoding: FollowEncoding,
   { json }: { readonly json: boolean },
-  deps: ItemWriterDeps,
+  deps: FrameWriterDeps,
 ): ItemWriter {
   switch (encoding) {
     case 'frames':
     case 'plain':
-      return new FramedItems({ plain: encoding === 'plain', json }, deps);
+      return framedItems(encoding === 'plain', json, deps);
     case 'events':
-      return new TextItems({ itemText: eventOf, first: RETRY, heartbeat: ':\n\n' }, deps);
+      deps.out.write(Buffer.from(RETRY));
+      return textItems(eventOf, ':\n\n', deps);
     case 'ndjson':
-      return new TextItems({ itemText: objectOf, first: '', heartbeat: '{}\n' }, deps);
+      return textItems(objectOf, '{}\n', deps);
   }
 }
 
@@ -64,92 +58,29 @@ function eventOf(item: FeedItem): Uint8Array {
   return Buffer.from(`id: ${item.sequence}\n${data.join('')}\n`);
 }
 
-interface TextItemsOptions {
-  readonly itemText: (item: FeedItem) => Uint8Array;
-  readonly first: string;
-  readonly heartbeat: string;
-}
-
 /** Writes items as complete texts immediately, with a heartbeat every second. */
-class TextItems implements ItemWriter {
-  readonly #options: TextItemsOptions;
-  readonly #sink: ByteSink;
-  readonly #gate = new Gate();
-  readonly #beats: Timer;
-
-  constructor(options: TextItemsOptions, { clock, sink }: ItemWriterDeps) {
-    this.#options = options;
-    this.#sink = sink;
-    this.#beats = clock.setTicker(HEARTBEAT_MS, () => this.#beat());
-    if (options.first !== '') this.#send(Buffer.from(options.first));
-  }
-
-  async write(items: readonly FeedItem[]): Promise<void> {
-    await this.#gate.passed();
-    if (this.#gate.isOpen) this.#send(Buffer.concat(items.map(this.#options.itemText)));
-    await this.#gate.passed();
-  }
-
-  end(): Promise<void> {
-    return this.#gate.passed();
-  }
-
-  close(): void {
-    this.#beats.cancel();
-    this.#gate.close();
-  }
-
-  #beat(): void {
-    if (this.#gate.isOpen) this.#send(Buffer.from(this.#options.heartbeat));
-  }
-
-  #send(bytes: Uint8Array): void {
-    if (this.#sink.write(bytes)) return;
-    this.#gate.shut();
-    this.#sink.onDrain(() => this.#gate.open());
-  }
+function textItems(textOf: (item: FeedItem) => Uint8Array, heartbeat: string, { clock, out }: FrameWriterDeps): ItemWriter {
+  const beats = clock.setTicker(HEARTBEAT_MS, () => out.write(Buffer.from(heartbeat)));
+  return {
+    write: async (items) => {
+      await out.gate.passed();
+      out.write(Buffer.concat(items.map(textOf)));
+      await out.gate.passed();
+    },
+    end: () => out.gate.passed(),
+    close: () => beats.cancel(),
+  };
 }
 
 /** Writes items as lines in frames of the monitor, with the same timing. */
-class FramedItems implements ItemWriter {
-  readonly #json: boolean;
-  readonly #gate = new Gate();
-  readonly #frames: FrameWriter;
-
-  constructor({ plain, json }: { readonly plain: boolean; readonly json: boolean }, { clock, sink }: ItemWriterDeps) {
-    this.#json = json;
-    this.#frames = new FrameWriter(
-      { plain, fileEvent: 'log', wholeCharacters: true },
-      { clock, sink, onUnblocked: () => this.#gate.open() },
-    );
-  }
-
-  async write(items: readonly FeedItem[]): Promise<void> {
-    for (const item of items) {
-      const line = item.kind === 'line' ? item.line : Buffer.from(this.#json ? gapObject(item) : gapLine(item));
-      for (let at = 0; at < line.length && !this.#gate.isClosed; ) {
-        await this.#waitUntilUnblocked();
-        at = this.#frames.add(line, at, 0);
-      }
-    }
-    await this.#waitUntilUnblocked();
-  }
-
-  async end(): Promise<void> {
-    await this.#waitUntilUnblocked();
-    if (!this.#gate.isClosed) this.#frames.flush();
-  }
-
-  close(): void {
-    this.#frames.close();
-    this.#gate.close();
-  }
-
-  async #waitUntilUnblocked(): Promise<void> {
-    if (!this.#frames.blocked) return;
-    this.#gate.shut();
-    await this.#gate.passed();
-  }
+function framedItems(plain: boolean, json: boolean, deps: FrameWriterDeps): ItemWriter {
+  const frames = new FrameWriter({ plain, fileEvent: 'log', wholeCharacters: true }, deps);
+  const lineOf = (item: FeedItem): Uint8Array => (item.kind === 'gap' && !json ? Buffer.from(gapLine(item)) : objectOf(item));
+  return {
+    write: (items) => frames.write(Buffer.concat(items.map(lineOf)), 0),
+    end: () => frames.end(),
+    close: () => frames.close(),
+  };
 }
 
 /** The monitor's line for dropped records, with their sequence numbers. */

@@ -66,14 +66,8 @@ export class LogFeed {
     this.#rank = rankOf(options.level);
     this.#live = deps.hub.nextSequence;
     if (!options.follow) return;
-    const { level, json, location, numbered, maxRecords, maxBytes } = options;
     this.#queue = deps.hub.openQueue({
-      level,
-      json,
-      location,
-      ...(numbered === undefined ? {} : { numbered }),
-      ...(maxRecords === undefined ? {} : { maxRecords }),
-      ...(maxBytes === undefined ? {} : { maxBytes }),
+      ...options,
       accepts: (record) => this.#filter.accepts(record),
       onReadable: () => this.#pause.wake(),
     });
@@ -96,10 +90,15 @@ export class LogFeed {
       const from = await this.#findFirstSequence(signal);
       if (from < this.#live) yield* this.#readRange({ from, to: this.#live - 1 }, signal);
       while (this.#queue !== undefined && !signal.aborted) {
-        const item = this.#queue.take();
-        if (item === undefined) await this.#pause.wait();
-        else if (item.kind === 'gap') yield* this.#recoverGap(item, signal);
-        else yield* this.#readBatch(item, signal);
+        const lines: FeedItem[] = [];
+        let item = this.#queue.take();
+        while (item?.kind === 'line' && lines.push(item) < BATCH) item = this.#queue.take();
+        if (lines.length > 0) yield lines;
+        else if (item === undefined) await this.#pause.wait();
+        if (item?.kind !== 'gap') continue;
+        // The history may still have the records that exceeded the buffer.
+        if (this.#deps.history === undefined) yield [item];
+        else yield* this.#readRange(item, signal);
       }
     } finally {
       signal.removeEventListener('abort', onAbort);
@@ -160,27 +159,6 @@ export class LogFeed {
     if (signal.aborted) return;
     const rest = this.#gaps({ from: next, to: range.to });
     if (rest.length > 0) yield rest;
-  }
-
-  /** Recovers records that exceeded the buffer from the history, if it still has them. */
-  async *#recoverGap(gap: FeedGap, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
-    if (this.#deps.history === undefined) yield [gap];
-    else yield* this.#readRange(gap, signal);
-  }
-
-  async *#readBatch(first: FeedItem, signal: AbortSignal): AsyncGenerator<readonly FeedItem[]> {
-    const items = [first];
-    while (items.length < BATCH) {
-      const item = this.#queue?.take();
-      if (item === undefined) break;
-      if (item.kind === 'gap') {
-        yield items;
-        yield* this.#recoverGap(item, signal);
-        return;
-      }
-      items.push(item);
-    }
-    yield items;
   }
 
   #gaps(range: SequenceRange): readonly FeedGap[] {

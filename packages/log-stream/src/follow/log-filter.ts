@@ -2,6 +2,7 @@ import type { TextPattern } from '@steppe/values';
 import { NumberLiteral, parseExactJson } from '@steppe/values/internal';
 import type { Clock } from '@steppe/runtime';
 import { encodeJsonValue } from '../format/json-value.js';
+import { contentOf } from '../format/text-line.js';
 import { textValue } from '../format/text-value.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 
@@ -104,12 +105,9 @@ function hasMember(parent: unknown, path: string, text: string): boolean {
   });
 }
 
-/** Time and level with the surrounding spaces: `2031-05-06T07:08:09.123+0200 [INFO]  `. */
-const PREAMBLE = /^\S+ \[[A-Z]+\] {1,2}/;
-
 /** A text line escapes the quotes of a value, which a reader searches for as they were logged. */
 function searchedTexts(record: PublishedRecord): readonly string[] {
-  const text = record.line({ json: false, location: false }).replace(PREAMBLE, '').slice(0, -1);
+  const text = contentOf(record.line({ json: false, location: false }));
   return text.includes('\\"') ? [text, text.replaceAll('\\"', '"')] : [text];
 }
 

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import type { LogFields } from '@steppe/runtime';
-import { LogDuration } from '../record/log-duration.js';
 import type { LogRecord } from '../record/log-record.js';
 import { jsonFormat } from './json-line.js';
 import { LocalTime } from './local-time.js';
@@ -25,7 +24,7 @@ const rendered = (value: unknown): string => {
 
 describe('JSON line', () => {
   test('sorts keys and prints microseconds', () => {
-    const fields: LogFields = { reason: 'queue full', peer: '10.0.0.7:4647', elapsed: LogDuration.ofMs(1_250) };
+    const fields: LogFields = { reason: 'queue full', peer: '10.0.0.7:4647', elapsed: 1_250_000_000n };
     expect(format({ message: 'heartbeat late', fields })).toBe(
       '{"@level":"warn","@message":"heartbeat late","@module":"nomad.raft","@timestamp":"2031-05-06T07:08:09.123456Z","elapsed":1250000000,"peer":"10.0.0.7:4647","reason":"queue full"}\n',
     );
@@ -87,7 +86,6 @@ describe('JSON line', () => {
     ['line separators', '\u2028\u2029', '"\\u2028\\u2029"'],
     ['invalid Unicode', 'a\ud800b', '"a\\ufffdb"'],
     ['controls', '\u0001\n\t"\\', '"\\u0001\\n\\t\\"\\\\"'],
-    ['a duration', LogDuration.ofMs(1_503), '1503000000'],
     ['an error', new Error('it <broke>'), '"it \\u003cbroke\\u003e"'],
     ['bytes', new Uint8Array([1, 2, 3]), '"AQID"'],
     ['a bigint', 18_446_744_073_709_551_615n, '18446744073709551615'],

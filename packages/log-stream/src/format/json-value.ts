@@ -1,12 +1,13 @@
 import { isError, readMember, TOO_LARGE, UNREADABLE, ValueWalk } from '@steppe/values/log-values/internal';
 import { errorMessage } from '@steppe/values';
 import { types } from 'node:util';
-import { isLogDuration } from '../record/log-duration.js';
 import { quoteJson } from './json-string.js';
-import { KeyLayouts } from './key-layouts.js';
+import { listOf, membersOf, prefixesOf } from './key-list.js';
 import { RenderedValue } from './rendered-value.js';
 
-let layouts: KeyLayouts | undefined;
+/** An object with more keys is a table, whose keys do not come again. */
+const MAX_KEYS = 64;
+
 let isSharing = false;
 let shared: Map<object, string> | undefined;
 
@@ -17,7 +18,7 @@ export function shareEncodings(isOn: boolean): void {
 }
 
 /**
- * Encodes the value of a field for a JSON line: durations as integer nanoseconds, errors as their message, bytes as base64,
+ * Encodes the value of a field for a JSON line: errors as their message, bytes as base64,
  * integers of any size unquoted, and NaN and infinities as strings. Object keys are sorted. Values with a `toJSON`
  * (secrets, dates) use it.
  * Never throws: a value without a JSON form becomes a string such as `[function]` or `[circular]`.
@@ -68,7 +69,6 @@ function encodeObject(value: object, walk: ValueWalk): string {
   try {
     if (isPlain(value)) return encodeMembers(value, walk);
     if (value instanceof RenderedValue) return value.json();
-    if (isLogDuration(value)) return `${value.nanoseconds}`;
     if (isError(value)) return encodeJsonValue(errorMessage(value), walk);
     if (value instanceof Uint8Array)
       return walk.count(0, value.length) ? `"${Buffer.from(value).toString('base64')}"` : '';
@@ -103,9 +103,9 @@ function encodeMembers(members: object, walk: ValueWalk): string {
   const keys = Object.keys(members);
   if (keys.length === 0 || !walk.count(keys.length)) return '{}';
   let json = '';
-  for (const { prefix, position } of (layouts ??= new KeyLayouts()).get(keys)) {
-    walk.count(0, prefix.length);
-    json += prefix + encodeJsonValue(readMember(members, keys[position] as string), walk);
+  for (const { prefixes } of keys.length <= MAX_KEYS ? listOf(keys).members : membersOf(keys, prefixesOf)) {
+    walk.count(0, prefixes.plain.length);
+    json += (json === '' ? prefixes.first : prefixes.plain) + encodeJsonValue(readMember(members, prefixes.key), walk);
   }
   return `${json}}`;
 }

@@ -1,7 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { Secret } from '@steppe/values';
 import type { LogFields, RecordLevel } from '@steppe/runtime';
-import { LogDuration } from '../record/log-duration.js';
 import type { LogField } from '../record/log-record.js';
 import { LocalTime } from './local-time.js';
 import { textFormat } from './text-line.js';
@@ -169,16 +168,13 @@ describe('text line', () => {
     ['NaN', Number.NaN, 'NaN'],
     ['infinity', Number.POSITIVE_INFINITY, '"+Inf"'],
     ['negative infinity', Number.NEGATIVE_INFINITY, '-Inf'],
-    ['a duration', LogDuration.ofMs(1.503), '1.503ms'],
-    ['a longer duration', LogDuration.ofMs(90_000), '1m30s'],
-    ['a duration of microseconds', new LogDuration(1_500n), '"1.5µs"'],
-    ['a zero duration', new LogDuration(0n), '0s'],
+    ['a text that is not ASCII', '1.5µs', '"1.5µs"'],
     ['an error', new Error('it broke'), '"it broke"'],
     ['a one-word error', new TypeError('broke'), 'broke'],
     ['null', null, '<nil>'],
     ['undefined', undefined, '<nil>'],
     ['an array', ['a', 'b c', 1], '["a", "b c", 1]'],
-    ['an array of other values', [new Error('a b'), new LogDuration(1n), null, true], '["a b", 1ns, <nil>, true]'],
+    ['an array of other values', [new Error('a b'), 1n, null, true], '["a b", 1, <nil>, true]'],
     ['an empty array', [], '[]'],
     ['bytes', new Uint8Array([1, 2]), '[1, 2]'],
     ['a secret', new Secret('hunter2'), '<redacted>'],

@@ -1,4 +1,5 @@
 import type { RecordLevel } from '@steppe/runtime';
+import { ListedRecord } from '../record/listed-record.js';
 import type { LineFormat, LogRecord } from '../record/log-record.js';
 import type { LocalTime } from './local-time.js';
 import { escapeLines, textField } from './text-value.js';
@@ -23,15 +24,18 @@ export function textFormat(time: LocalTime): LineFormat {
     if (location) line += caller(record);
     line += record.name;
     if (record.message !== '') line += record.name === '' ? record.message : `: ${record.message}`;
-    const fields = textFields(record);
+    const fields = textFields(ListedRecord.of(record));
     return `${escapeLines(fields === '' ? line : `${line}:`)}${fields}\n`;
   };
 }
 
-function textFields({ implied, fields }: LogRecord): string {
+/** Removes the time and the level with their spaces, such as `2031-05-06T07:08:09.123+0200 [INFO]  `, and the line feed. */
+export const contentOf = (line: string): string => line.replace(/^\S+ \[[A-Z]+\] {1,2}/, '').replace(/\n$/, '');
+
+function textFields({ implied, list: { keys }, values }: ListedRecord): string {
   let text = '';
-  for (const [key, value] of implied) text += textField(key, value);
-  for (const key in fields) text += textField(key, fields[key]);
+  for (const field of implied) text += textField(field[0], field[1]);
+  for (let n = 0; n < keys.length; n += 1) text += textField(keys[n] as string, values[n]);
   return text;
 }
 

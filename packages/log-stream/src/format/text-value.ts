@@ -1,6 +1,5 @@
 import { isError, readMember, TOO_LARGE, UNREADABLE, ValueWalk } from '@steppe/values/log-values/internal';
 import { errorMessage, goQuote } from '@steppe/values';
-import { isLogDuration } from '../record/log-duration.js';
 import { RenderedValue } from './rendered-value.js';
 import { encodeJsonValue, isPlain, nonFiniteText, representative } from './json-value.js';
 
@@ -45,6 +44,12 @@ export function isList(value: unknown): boolean {
   }
 }
 
+/** A value in the form that prints the same lines, and can neither change nor keep an object alive. */
+export function renderValue(value: unknown): string | number | boolean | null | RenderedValue {
+  if (typeof value === 'string' || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value))) return value;
+  return value === undefined || value === null ? null : new RenderedValue(textValue(value), isList(value), encodeJsonValue(value));
+}
+
 /** The text of a value before quoting. Never throws. */
 export function textValue(value: unknown, walk?: ValueWalk): string {
   switch (typeof value) {
@@ -68,7 +73,6 @@ function textObject(value: object, outer: ValueWalk | undefined): string {
   try {
     if (isPlain(value)) return jsonText(value, outer);
     if (value instanceof RenderedValue) return value.text;
-    if (isLogDuration(value)) return value.toString();
     if (isError(value)) return errorMessage(value);
     const walk = outer ?? new ValueWalk();
     const hasItems = isList(value) && walk.depth < MAX_LIST_DEPTH;

@@ -5,6 +5,7 @@ import { readdirSync, renameSync, unlinkSync, writeFileSync } from 'node:fs';
 import { open, unlink, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { logStreamError } from '../errors.js';
+import { PRINTS_AT_ONCE } from '../hub/formatted-record.js';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import { LOG_METRICS } from '../metrics.js';
@@ -57,6 +58,7 @@ interface Pending {
  * numbers. Logging never waits for the disk. A crash loses the most recent records, because nothing is fsynced.
  */
 export class LogRing implements RecordSink, LogHistory {
+  readonly [PRINTS_AT_ONCE] = true;
   readonly level?: LogLevel;
   readonly firstSequence: number;
   readonly #options: LogRingOptions;

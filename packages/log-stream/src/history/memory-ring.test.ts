@@ -1,5 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
+import { ListedRecord } from '../record/listed-record.js';
 import { hubWith, readItems, shown } from '../testing/feed-tools.js';
 import { MemoryRing } from './memory-ring.js';
 import { RecordBlock } from './record-block.js';
@@ -16,7 +17,7 @@ test('reads the newest records that fit, in order', async () => {
   for (const message of messages) run.hub.logger('').info(message);
   // The last records all have the same size.
   const record = { time: run.clock.now(), level: 'info', name: '', message: '999', implied: [], fields: {} } as const;
-  const fitting = Math.floor(4_000 / new RecordBlock().add(0, record));
+  const fitting = Math.floor(4_000 / new RecordBlock().add(0, ListedRecord.of(record)));
   expect(fitting).toBeGreaterThan(20);
   expect(fitting).toBeLessThan(200);
   expect(shown(await readItems(run))).toEqual(messages.slice(-fitting));

@@ -1,4 +1,5 @@
 import { TimeSlicer, type Clock, type LogLevel } from '@steppe/runtime';
+import { FormattedRecord, PRINTS_AT_ONCE } from '../hub/formatted-record.js';
 import type { RecordSink } from '../hub/log-hub.js';
 import type { PublishedRecord } from '../hub/published-record.js';
 import { SLICE_MS, type LogHistory, type SequenceRange, type TailQuery } from './log-history.js';
@@ -16,12 +17,14 @@ export interface MemoryRingOptions {
 
 /** Keeps the newest records in memory, limited in bytes and age, for agents without persistence. */
 export class MemoryRing implements RecordSink, LogHistory {
+  readonly [PRINTS_AT_ONCE] = true;
   readonly level?: LogLevel;
   readonly firstSequence: number;
   readonly #options: MemoryRingOptions;
   readonly #clock: Clock;
   /** Oldest first; the records of the first block before {@link #start} are deleted. */
   readonly #blocks: RecordBlock[] = [];
+  #deleted: RecordBlock | undefined;
   #start = 0;
   #bytes = 0;
   #next: number;
@@ -35,12 +38,16 @@ export class MemoryRing implements RecordSink, LogHistory {
     this.#next = this.firstSequence;
   }
 
-  write({ sequence, record }: PublishedRecord): void {
-    this.#next = sequence + 1;
-    let block = this.#blocks.at(-1);
-    if (block === undefined || block.isFull) this.#blocks.push((block = new RecordBlock()));
-    this.#bytes += block.add(sequence, record);
-    this.#forget();
+  write(published: PublishedRecord): void {
+    this.#next = published.sequence + 1;
+    let block = this.#blocks[this.#blocks.length - 1];
+    if (block === undefined || block.isFull) {
+      this.#blocks.push((block = new RecordBlock(this.#deleted)));
+      this.#deleted = undefined;
+    }
+    this.#bytes += block.add(published.sequence, FormattedRecord.listedOf(published));
+    // Only whole blocks free memory, and readers forget for themselves.
+    if (block.isFull) this.#forget();
   }
 
   async *read(from: number, { signal }: { readonly signal: AbortSignal }): AsyncGenerator<readonly StoredRecord[]> {
@@ -52,9 +59,9 @@ export class MemoryRing implements RecordSink, LogHistory {
 
   async sequenceAt(unixMs: number): Promise<number> {
     this.#forget();
-    for (const [n, { times, sequences }] of this.#blocks.entries()) {
-      const found = sequences[times.findIndex((time, at) => time >= unixMs && (n > 0 || at >= this.#start))];
-      if (found !== undefined) return found;
+    for (const [n, block] of this.#blocks.entries()) {
+      for (let at = n === 0 ? this.#start : 0; at < block.length; at += 1)
+        if (block.timeAt(at) >= unixMs) return block.sequenceAt(at);
     }
     return this.#next;
   }
@@ -83,22 +90,22 @@ export class MemoryRing implements RecordSink, LogHistory {
   /** A function for each block with records in the range, which decodes them. */
   #batches(range: SequenceRange): readonly (() => StoredRecord[])[] {
     this.#forget();
-    const from = Math.max(range.from, this.#blocks[0]?.sequences[this.#start] ?? 0);
+    const from = Math.max(range.from, this.#blocks[0]?.sequenceAt(this.#start) ?? 0);
     const isWanted = (sequence: number): boolean => sequence >= from && sequence <= range.to;
     return this.#blocks
-      .filter(({ sequences }) => sequences.some(isWanted))
-      .map((block) => () => block.read().filter(({ sequence }) => isWanted(sequence)));
+      .filter((block) => block.sequenceAt(0) <= range.to && block.sequenceAt(block.length - 1) >= from)
+      .map((block) => block.lend(isWanted));
   }
 
   #forget(): void {
     const { maxBytes, maxAgeMs } = this.#options;
     const oldestTime = maxAgeMs > 0 ? this.#clock.now() - maxAgeMs : -Infinity;
     for (let block = this.#blocks[0]; block !== undefined; block = this.#blocks[0]) {
-      if (this.#bytes <= maxBytes && (block.times[this.#start] ?? 0) >= oldestTime) return;
-      this.#bytes -= block.sizes[this.#start] ?? 0;
+      if (this.#bytes <= maxBytes && block.timeAt(this.#start) >= oldestTime) return;
+      this.#bytes -= block.sizeAt(this.#start);
       this.#start += 1;
-      if (this.#start < block.sizes.length) continue;
-      this.#blocks.shift();
+      if (this.#start < block.length) continue;
+      this.#deleted = this.#blocks.shift();
       this.#start = 0;
     }
   }

@@ -1,107 +1,191 @@
 import { LOG_LEVELS, type RecordLevel } from '@steppe/runtime';
 import { constants } from 'node:buffer';
 import { RenderedValue } from '../format/rendered-value.js';
+import { renderValue } from '../format/text-value.js';
 import { CallSite } from '../record/call-site.js';
+import type { ImpliedFields } from '../record/implied-fields.js';
+import type { ListedRecord } from '../record/listed-record.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField, LogRecord } from '../record/log-record.js';
-import { storedValue, type StoredRecord } from './stored-record.js';
+import type { StoredRecord } from './stored-record.js';
 
-/** What follows a key, in place of the length of a string. The text of most objects is their JSON, which is kept once. */
-const [END, NUMBER, TRUE, FALSE, NULL, JSON_ONLY, OBJECT, LIST] = [-1, -2, -3, -4, -5, -6, -7, -8];
-const MAX_RECORDS = 128;
+/** What stands for a value, in place of the length of a string. The text of most objects is their JSON, which is kept once. */
+const [NONE, NUMBER, TRUE, FALSE, NULL, JSON_ONLY, OBJECT, LIST] = [-1, -2, -3, -4, -5, -6, -7, -8];
+const MAX_RECORDS = 512;
 const MAX_SIZE = 64 * 1024;
+const MAX_REUSED_CELLS = 16 * 1024;
 /** What a record and a field count besides their strings. */
 const [RECORD_SIZE, FIELD_SIZE] = [52, 8];
+/** The most cells that a record and a field take. */
+const [RECORD_CELLS, FIELD_CELLS] = [6, 3];
 
 /**
  * Consecutive records in memory. The strings of a full block are joined, which is far cheaper than to encode each record,
  * and releases the larger strings that logged ones were cut from.
  */
 export class RecordBlock {
-  readonly sequences: number[] = [];
-  readonly times: number[] = [];
-  /** About the length of each record as text. */
-  readonly sizes: number[] = [];
-  /** For each record: level, name, message, line and file of the caller, and two lists of fields. A string is its length. */
-  readonly #cells: number[] = [];
+  length = 0;
+  /** The number, time and size of each record. */
+  readonly #index: Float64Array;
+  /** The keys of each call, after those of its logger if that has changed. */
+  readonly #keys: (readonly string[])[] = [];
+  /**
+   * For each record: level, name, message, line and file of the caller, whether the logger has changed, and all values. A
+   * string is its length. A name or a message that the record before has too is {@link NONE}.
+   */
+  #cells: Float64Array;
+  #count = 0;
   #texts: string[] = [];
   #size = 0;
+  #name = '';
+  #message = '';
+  #ofLogger: ImpliedFields | undefined;
+  /** What the values of that logger count. */
+  #loggerSize = 0;
+  #isLent = false;
+
+  /** @param deleted - a block whose arrays this one may take, because new ones cost as much as filling them */
+  constructor(deleted?: RecordBlock) {
+    const isFree = deleted !== undefined && !deleted.#isLent && deleted.#cells.length <= MAX_REUSED_CELLS;
+    this.#index = isFree ? deleted.#index : new Float64Array(3 * MAX_RECORDS);
+    this.#cells = isFree ? deleted.#cells : new Float64Array(MAX_RECORDS);
+  }
 
   get isFull(): boolean {
-    return this.sizes.length >= MAX_RECORDS || this.#size >= MAX_SIZE;
+    return this.length >= MAX_RECORDS || this.#size >= MAX_SIZE;
+  }
+
+  sequenceAt(n: number): number {
+    return this.#index[3 * n] ?? 0;
+  }
+
+  timeAt(n: number): number {
+    return this.#index[3 * n + 1] ?? 0;
+  }
+
+  /** About the length of a record as text. */
+  sizeAt(n: number): number {
+    return this.#index[3 * n + 2] ?? 0;
   }
 
   /** Keeps objects in their printed form, because they may change later. @returns the size of the record */
-  add(sequence: number, { level, time, name, message, implied, fields, callSite }: LogRecord): number {
+  add(sequence: number, { level, time, name, message, ofLogger, list, values, callSite }: ListedRecord): number {
     const caller = callSite?.position;
     const before = this.#size;
-    this.#size += RECORD_SIZE;
-    this.#cells.push(rankOf(level));
-    this.#addText(name);
-    this.#addText(message);
-    this.#cells.push(caller?.line ?? END);
+    const fields = ofLogger.fields.length + values.length;
+    this.#reserve(this.#count + RECORD_CELLS + FIELD_CELLS * fields);
+    this.#size += RECORD_SIZE + FIELD_SIZE * fields + list.characters;
+    this.#addCell(rankOf(level));
+    this.#name = this.#addChanged(name, this.#name);
+    this.#message = this.#addChanged(message, this.#message);
+    this.#addCell(caller?.line ?? NONE);
     if (caller !== undefined) this.#addText(caller.file);
-    for (const field of implied) this.#addField(field[0], field[1]);
-    this.#cells.push(END);
-    for (const key in fields) this.#addField(key, fields[key]);
-    this.#cells.push(END);
-    this.sequences.push(sequence);
-    this.times.push(time);
-    this.sizes.push(this.#size - before);
-    if (this.isFull && this.#size <= constants.MAX_STRING_LENGTH) this.#texts = [this.#texts.join('')];
+    this.#addCell(ofLogger === this.#ofLogger ? FALSE : TRUE);
+    if (ofLogger === this.#ofLogger) this.#size += this.#loggerSize;
+    else this.#addLogger(ofLogger);
+    for (let n = 0; n < values.length; n += 1) this.#addValue(values[n]);
+    this.#keys.push(list.keys);
+    const at = 3 * this.length++;
+    this.#index[at] = sequence;
+    this.#index[at + 1] = time;
+    this.#index[at + 2] = this.#size - before;
+    if (this.isFull && this.#size <= constants.MAX_STRING_LENGTH)
+      [this.#texts, this.#name, this.#message, this.#ofLogger] = [[this.#texts.join('')], '', '', undefined];
     return this.#size - before;
   }
 
-  read(): StoredRecord[] {
-    const reader = new CellReader(this.#cells, this.#texts.join(''));
-    return this.sequences.map((sequence, n) => ({ sequence, record: reader.record(this.times[n] ?? 0) }));
+  /** @returns a function that decodes the wanted records, also after the block has been deleted */
+  lend(isWanted: (sequence: number) => boolean): () => StoredRecord[] {
+    this.#isLent = true;
+    return () => {
+      const reader = new CellReader(this.#cells, this.#keys, this.#texts.join(''));
+      const read = (n: number): StoredRecord => ({ sequence: this.sequenceAt(n), record: reader.record(this.timeAt(n)) });
+      return Array.from({ length: this.length }, (_, n) => read(n)).filter(({ sequence }) => isWanted(sequence));
+    };
   }
 
-  #addField(key: string, value: unknown): void {
-    const stored = storedValue(value);
-    this.#size += FIELD_SIZE;
-    this.#addText(key);
-    if (typeof stored === 'string') this.#addText(stored);
-    else if (typeof stored === 'number') this.#cells.push(NUMBER, stored);
-    else if (typeof stored === 'boolean') this.#cells.push(stored ? TRUE : FALSE);
-    else if (stored === null) this.#cells.push(NULL);
+  #reserve(count: number): void {
+    if (count <= this.#cells.length) return;
+    const cells = new Float64Array(Math.max(count, 2 * this.#cells.length));
+    cells.set(this.#cells);
+    this.#cells = cells;
+  }
+
+  #addLogger(ofLogger: ImpliedFields): void {
+    const before = this.#size;
+    for (const field of ofLogger.fields) this.#addValue(field[1]);
+    this.#keys.push(ofLogger.own.keys);
+    this.#ofLogger = ofLogger;
+    this.#loggerSize = this.#size - before;
+  }
+
+  #addChanged(text: string, last: string): string {
+    if (text !== last) this.#addText(text);
     else {
-      const kind = stored.l === 1 ? LIST : stored.t === stored.j ? JSON_ONLY : OBJECT;
-      this.#cells.push(kind);
-      this.#addText(stored.t);
-      if (kind !== JSON_ONLY) this.#addText(stored.j ?? 'null');
+      this.#addCell(NONE);
+      this.#size += text.length;
+    }
+    return text;
+  }
+
+  #addValue(value: unknown): void {
+    if (typeof value === 'string') return this.#addText(value);
+    const stored = renderValue(value);
+    if (typeof stored === 'number') {
+      this.#addCell(NUMBER);
+      this.#addCell(stored);
+    } else if (typeof stored !== 'object' || stored === null) this.#addCell(stored === null ? NULL : stored === true ? TRUE : FALSE);
+    else {
+      const kind = stored.isList ? LIST : stored.text === stored.json() ? JSON_ONLY : OBJECT;
+      this.#addCell(kind);
+      this.#addText(stored.text);
+      if (kind !== JSON_ONLY) this.#addText(stored.json());
     }
   }
 
   #addText(text: string): void {
-    this.#cells.push(text.length);
+    this.#addCell(text.length);
     this.#texts.push(text);
     this.#size += text.length;
+  }
+
+  #addCell(cell: number): void {
+    this.#cells[this.#count++] = cell;
   }
 }
 
 class CellReader {
   readonly #cells: Iterator<number, undefined>;
+  readonly #keys: Iterator<readonly string[], undefined>;
   readonly #joined: string;
   #at = 0;
+  #name = '';
+  #message = '';
+  #implied: readonly LogField[] = [];
 
-  constructor(cells: readonly number[], joined: string) {
+  constructor(cells: Float64Array, keys: readonly (readonly string[])[], joined: string) {
+    this.#keys = keys.values();
     this.#cells = cells.values();
     this.#joined = joined;
   }
 
   record(time: number): LogRecord {
-    const own = { level: LOG_LEVELS[this.#next()] as RecordLevel, time, name: this.#text(), message: this.#text() };
+    const level = LOG_LEVELS[this.#next()] as RecordLevel;
+    const name = (this.#name = this.#changed() ?? this.#name);
+    const message = (this.#message = this.#changed() ?? this.#message);
     const line = this.#next();
-    const caller = line === END ? {} : { callSite: CallSite.at({ file: this.#text(), line }) };
-    return { ...own, ...caller, implied: this.#fields(), fields: Object.fromEntries(this.#fields()) };
+    const caller = line === NONE ? {} : { callSite: CallSite.at({ file: this.#text(), line }) };
+    if (this.#next() === TRUE) this.#implied = this.#fields();
+    return { level, time, name, message, ...caller, implied: this.#implied, fields: Object.fromEntries(this.#fields()) };
   }
 
-  #fields(): LogField[] {
-    const fields: LogField[] = [];
-    for (let length = this.#next(); length !== END; length = this.#next())
-      fields.push([this.#text(length), this.#value()]);
-    return fields;
+  #fields(): readonly LogField[] {
+    return (this.#keys.next().value ?? []).map((key) => [key, this.#value()]);
+  }
+
+  #changed(): string | undefined {
+    const length = this.#next();
+    return length === NONE ? undefined : this.#text(length);
   }
 
   #value(): unknown {
@@ -119,6 +203,6 @@ class CellReader {
   }
 
   #next(): number {
-    return this.#cells.next().value ?? END;
+    return this.#cells.next().value ?? NONE;
   }
 }

@@ -6,7 +6,6 @@ import { jsonFormat } from '../format/json-line.js';
 import { LocalTime } from '../format/local-time.js';
 import { textFormat } from '../format/text-line.js';
 import { CallSite } from '../record/call-site.js';
-import { LogDuration } from '../record/log-duration.js';
 import type { LogRecord } from '../record/log-record.js';
 import { decodeStoredRecord, encodeStoredRecord } from './stored-record.js';
 
@@ -20,7 +19,6 @@ const value = fc.oneof(
   fc.anything({ withBigInt: true, withDate: true, withMap: true, withSet: true, withTypedArray: true }),
   fc.string({ unit: 'binary' }),
   fc.constantFrom<unknown>(
-    new LogDuration(1_500_000n),
     new Error('it\nfailed'),
     new Secret('hush'),
     Number.NaN,

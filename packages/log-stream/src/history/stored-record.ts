@@ -1,7 +1,6 @@
 import { LOG_LEVELS, type RecordLevel } from '@steppe/runtime';
-import { encodeJsonValue } from '../format/json-value.js';
 import { RenderedValue } from '../format/rendered-value.js';
-import { isList, textValue } from '../format/text-value.js';
+import { renderValue } from '../format/text-value.js';
 import { CallSite } from '../record/call-site.js';
 import { rankOf } from '../record/log-level.js';
 import type { LogField, LogRecord } from '../record/log-record.js';
@@ -99,26 +98,11 @@ function isStoredValue(value: unknown): boolean {
 const isPlace = (place: unknown): boolean =>
   Array.isArray(place) && typeof place[0] === 'string' && typeof place[1] === 'number';
 
-const storedField = ([key, value]: LogField): StoredField => [key, storedValue(value)];
-
-export function storedValue(value: unknown): StoredValue {
-  switch (typeof value) {
-    case 'string':
-    case 'boolean':
-      return value;
-    case 'number':
-      if (Number.isFinite(value)) return value;
-      break;
-    case 'undefined':
-      return null;
-    case 'object':
-      if (value === null) return null;
-      break;
-    default:
-  }
-  const t = textValue(value);
-  const j = encodeJsonValue(value);
-  return isList(value) ? { t, l: 1, j } : { t, j };
+function storedField([key, given]: LogField): StoredField {
+  const value = renderValue(given);
+  if (typeof value !== 'object' || value === null) return [key, value];
+  const [t, j] = [value.text, value.json()];
+  return [key, value.isList ? { t, l: 1, j } : { t, j }];
 }
 
 function loadedField([key, value]: StoredField): LogField {

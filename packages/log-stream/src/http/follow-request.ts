@@ -36,16 +36,9 @@ export function selectedRecords(
   resumed: number | undefined,
   clock: Clock,
 ): LogFilterOptions & Pick<FeedOptions, 'start' | 'follow' | 'tail'> {
-  const { tail, follow, loggers, fields, text, pattern } = parameters;
-  return {
-    start: startOf(parameters, resumed, clock),
-    follow,
-    ...(tail === undefined || resumed !== undefined ? {} : { tail }),
-    ...(loggers === undefined ? {} : { loggers }),
-    ...(fields === undefined ? {} : { fields }),
-    ...(text === undefined ? {} : { text }),
-    ...(pattern === undefined ? {} : { pattern }),
-  };
+  const { tail, since: _since, isExtended: _isExtended, ...selection } = parameters;
+  const start = startOf(parameters, resumed, clock);
+  return { ...selection, start, ...(tail === undefined || resumed !== undefined ? {} : { tail }) };
 }
 
 function startOf({ since, tail, follow }: FollowParameters, resumed: number | undefined, clock: Clock): FeedStart {

@@ -1,12 +1,20 @@
 import { describe, expect, test } from '@jest/globals';
+import { SimClock } from '@steppe/testing';
 import { array, assert, constantFrom, integer, property, record } from 'fast-check';
-import { BufferedSubscription } from './buffered-subscription.js';
-import type { SubscribeOptions } from './subscription.js';
+import { LogHubImpl } from './log-hub-impl.js';
+import type { LogSubscription, SubscribeOptions } from './subscription.js';
 
 const REPORT = /^\[WARN\] Monitor dropped (\d+) logs during monitor request\n$/;
 
-const createSubscription = (options: Partial<SubscribeOptions>): BufferedSubscription =>
-  new BufferedSubscription({ level: 'info', ...options }, { onClose: () => undefined, onReport: () => undefined });
+type BufferedSubscription = LogSubscription & { push(line: Buffer): void };
+
+/** A subscription to a hub whose lines are their messages. */
+function createSubscription(options: Partial<SubscribeOptions>): BufferedSubscription {
+  const format = ({ message }: { readonly message: string }): string => message;
+  const hub = new LogHubImpl({ level: 'off' }, { clock: new SimClock(), formats: { text: format, json: format } });
+  const push = (line: Buffer): void => hub.logger('').info(line.toString());
+  return Object.assign(hub.subscribe({ level: 'info', ...options }), { push });
+}
 
 const takeAll = (subscription: BufferedSubscription): string[] => {
   const lines: string[] = [];
@@ -17,13 +25,13 @@ const takeAll = (subscription: BufferedSubscription): string[] => {
 };
 
 describe('BufferedSubscription', () => {
-  test('counts records that do not fit, and replaces the oldest one with the report', () => {
+  test('counts records that do not fit, and reports them in their place', () => {
     const subscription = createSubscription({ maxRecords: 3 });
     for (let i = 0; i < 10; i += 1) subscription.push(Buffer.from(`${i}\n`));
     expect(subscription.dropped).toBe(7);
     subscription.reportDropped();
     expect(subscription.dropped).toBe(0);
-    expect(takeAll(subscription)).toEqual(['1\n', '2\n', '[WARN] Monitor dropped 8 logs during monitor request\n']);
+    expect(takeAll(subscription)).toEqual(['0\n', '1\n', '2\n', '[WARN] Monitor dropped 7 logs during monitor request\n']);
     subscription.reportDropped();
     expect(subscription.take()).toBeUndefined();
   });

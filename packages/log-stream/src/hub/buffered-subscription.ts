@@ -1,99 +1,51 @@
-import { RecordRing } from './record-ring.js';
+import { RecordQueueImpl, type QueueEvents } from './record-queue.js';
 import type { LogSubscription, SubscribeOptions } from './subscription.js';
 
-// Nomad buffers 512 records, which would drop most of a synchronous burst.
-const MAX_RECORDS = 16_384;
-const MAX_BYTES = 4 * 1024 * 1024;
-
-/** The buffer of one subscriber. Invariant: taken + waiting + dropped + reported as dropped = pushed. */
+/** A queue as Nomad's monitor shows it: without numbers, and with a count of the lost records in place of gaps. */
 export class BufferedSubscription implements LogSubscription {
-  readonly #options: SubscribeOptions;
-  readonly #onClose: () => void;
-  readonly #onReport: (dropped: number) => void;
-  readonly #ring: RecordRing;
-  /** Reports not yet taken, with their counts, so that evicting a report does not lose its count. */
-  readonly #reports = new Map<Uint8Array, number>();
+  readonly queue: RecordQueueImpl;
+  readonly #onReadable: SubscribeOptions['onReadable'];
   #dropped = 0;
-  #closed = false;
+  /** The count for the next report, which the reader gets at the next gap. */
+  #reported = 0;
 
-  constructor(
-    options: SubscribeOptions,
-    { onClose, onReport }: { readonly onClose: () => void; readonly onReport: (dropped: number) => void },
-  ) {
-    this.#options = options;
-    this.#onClose = onClose;
-    this.#onReport = onReport;
-    this.#ring = new RecordRing(options.maxRecords ?? MAX_RECORDS, options.maxBytes ?? MAX_BYTES);
+  constructor(options: SubscribeOptions, { onClose, onLoss }: QueueEvents) {
+    const { json = false, location = false, onFull } = options;
+    const count = (): void => {
+      this.#dropped += 1;
+      onLoss();
+    };
+    this.#onReadable = options.onReadable;
+    this.queue = new RecordQueueImpl({ ...options, json, location }, { onClose, onLoss: count, onFull });
   }
 
   get size(): number {
-    return this.#ring.size;
+    return this.queue.lines + Math.sign(this.#reported);
   }
 
   get dropped(): number {
     return this.#dropped;
   }
 
-  /** Called by the hub for each record that passes the threshold. */
-  push(line: Uint8Array): void {
-    if (this.#closed) return;
-    if (!this.#ring.fits(line)) {
-      this.#options.onFull?.();
-      // The reader may have closed the subscription in the callback.
-      if (this.#closed) return;
-      if (!this.#ring.fits(line)) {
-        this.#dropped += 1;
-        return;
-      }
-    }
-    this.#append(line);
-  }
-
   take(): Uint8Array | undefined {
-    const line = this.#ring.shift();
-    if (line !== undefined && this.#reports.size > 0) this.#reports.delete(line);
-    return line;
+    let item = this.queue.take();
+    while (item?.kind === 'gap' && this.#reported === 0) item = this.queue.take();
+    if (item?.kind === 'line') return item.line;
+    const count = this.#reported;
+    this.#reported = 0;
+    // Nomad: plain text without time and name, even between JSON lines.
+    return count === 0 ? undefined : Buffer.from(`[WARN] Monitor dropped ${count} logs during monitor request\n`);
   }
 
   reportDropped(): void {
-    if (this.#dropped === 0 || this.#closed) return;
-    this.#onReport(this.#dropped);
-    let report = reportOf(this.#dropped);
-    while (!this.#ring.fits(report) && this.#ring.size > 0) {
-      this.#dropped += this.#evict();
-      report = reportOf(this.#dropped);
-    }
-    // A buffer too small even for the report keeps counting without reporting.
-    if (!this.#ring.fits(report)) return;
-    this.#reports.set(report, this.#dropped);
-    this.#dropped = 0;
-    this.#append(report);
+    if (this.#dropped === 0) return;
+    const wasEmpty = this.size === 0;
+    [this.#reported, this.#dropped] = [this.#reported + this.#dropped, 0];
+    if (wasEmpty) this.#onReadable?.();
   }
 
   close(): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#ring.clear();
-    this.#reports.clear();
-    this.#onClose();
-  }
-
-  #append(line: Uint8Array): void {
-    const wasEmpty = this.#ring.size === 0;
-    this.#ring.push(line);
-    if (wasEmpty) this.#options.onReadable?.();
-  }
-
-  /** Drops the oldest line; returns the number of lost records it represents. */
-  #evict(): number {
-    const line = this.#ring.shift();
-    if (line === undefined) return 0;
-    const reported = this.#reports.get(line);
-    this.#reports.delete(line);
-    return reported ?? 1;
+    this.queue.close();
+    this.#reported = this.#dropped = 0;
   }
 }
-
-/** Nomad: plain text without time and name, even between JSON lines. */
-const reportOf = (count: number): Uint8Array =>
-  Buffer.from(`[WARN] Monitor dropped ${count} logs during monitor request\n`);

@@ -1,9 +1,9 @@
 import type { Faults, LogFields, Logger, RecordLevel } from '@steppe/runtime';
 import { Redactor } from '@steppe/values/log-values/internal';
 import { withErrorDetails } from '../record/error-details.js';
+import { ImpliedFields, sortFields } from '../record/implied-fields.js';
 import { rankOf } from '../record/log-level.js';
-import type { LogField } from '../record/log-record.js';
-import { sortBytewise } from '../format/json-string.js';
+import type { RecordSource } from '../record/record-content.js';
 import { textValue } from '../format/text-value.js';
 
 /** The hub's interface for loggers. */
@@ -16,29 +16,18 @@ export interface RecordIntake {
   accept(source: RecordSource, level: RecordLevel, message: string, fields: LogFields, time?: number): void;
 }
 
-/** Data shared by all records of one logger. */
-export interface RecordSource {
-  readonly name: string;
-  readonly implied: readonly LogField[];
-}
-
 const NO_FIELDS: LogFields = Object.freeze({});
-const [TRACE, DEBUG, INFO, WARN, ERROR] = (['trace', 'debug', 'info', 'warn', 'error'] as const).map(rankOf) as [
-  number,
-  number,
-  number,
-  number,
-  number,
-];
+const [TRACE, DEBUG, INFO] = [rankOf('trace'), rankOf('debug'), rankOf('info')];
+const [WARN, ERROR] = [rankOf('warn'), rankOf('error')];
 
 /** A logger that writes to a hub. A record without a reader costs one comparison. */
 export class HubLogger implements Logger, RecordSource {
   readonly name: string;
-  readonly implied: readonly LogField[];
+  readonly implied: ImpliedFields;
   readonly #hub: RecordIntake;
   readonly #redactor: Redactor;
 
-  constructor(hub: RecordIntake, redactor: Redactor, name: string, implied: readonly LogField[] = []) {
+  constructor(hub: RecordIntake, redactor: Redactor, name: string, implied = ImpliedFields.NONE) {
     this.#hub = hub;
     this.#redactor = redactor;
     this.name = name;
@@ -96,11 +85,9 @@ export class HubLogger implements Logger, RecordSource {
   }
 
   with(fields: LogFields): Logger {
-    const merged = new Map(this.implied);
     const given = this.#redactor.fields(fields);
     const added = this.#hub.errorStacks === true ? withErrorDetails(given, this.#redactor) : given;
-    for (const key in added) merged.set(key, added[key]);
-    const implied = sortBytewise([...merged.keys()]).map((key): LogField => [key, merged.get(key)]);
+    const implied = new ImpliedFields(sortFields([...this.implied.fields, ...Object.entries(added)]));
     return new HubLogger(this.#hub, this.#redactor, this.name, implied);
   }
 }

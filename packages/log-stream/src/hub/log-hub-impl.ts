@@ -19,11 +19,11 @@ import { LoggerLevels, type LoggerLevel } from '../level/logger-levels.js';
 import { LOG_METRICS } from '../metrics.js';
 import { CallSite, type FindSourceMap } from '../record/call-site.js';
 import { NOBODY, rankOf } from '../record/log-level.js';
-import { RecordContent } from '../record/record-content.js';
+import { RecordContent, type RecordSource } from '../record/record-content.js';
 import { BufferedSubscription } from './buffered-subscription.js';
-import { FormattedRecord, type LineFormats } from './formatted-record.js';
+import { FormattedRecord, PRINTS_AT_ONCE, type LineFormats } from './formatted-record.js';
 import type { LineStyle } from './published-record.js';
-import { HubLogger, type RecordIntake, type RecordSource } from './hub-logger.js';
+import { HubLogger, type RecordIntake } from './hub-logger.js';
 import { pendingOf } from './paced-output.js';
 import type { LogHub, LogHubOptions, LogSink, RecordSink } from './log-hub.js';
 import { RecordQueueImpl, type QueueOptions, type RecordQueue } from './record-queue.js';
@@ -40,10 +40,16 @@ export interface LogHubDeps {
 /** Number of stack frames from `accept` to the caller of the log method. */
 const CALLER_DEPTH = 2;
 
-interface Subscriber {
+/** An output, a record sink or a stream. */
+interface Reader {
+  /** It gets no record below this rank. */
   readonly rank: number;
+  /** Whether the hub's own threshold applies too. */
+  readonly isOutput: boolean;
+  /** The rank from which the hub accepts records for it; `undefined` for the hub's own threshold. */
+  readonly wanted: number | undefined;
   readonly location: boolean;
-  push(record: FormattedRecord): void;
+  readonly push: (record: FormattedRecord, level: RecordLevel) => unknown;
 }
 
 /** The log hub of a process. Thresholds are computed when sinks, readers or levels change, so logging only compares. */
@@ -57,11 +63,11 @@ export class LogHubImpl implements LogHub, RecordIntake {
   readonly #content: RecordContent;
   readonly #findSourceMap: FindSourceMap | undefined;
   readonly #sinkStyle: LineStyle;
-  readonly #sinks = new Set<LogSink>();
-  readonly #recordSinks = new Set<RecordSink>();
   readonly #levels: LoggerLevels;
-  readonly #subscribers = new Set<Subscriber>();
+  #readers: readonly Reader[] = [];
+  #streams = 0;
   #level: LogLevel;
+  #ownRank = NOBODY;
   #lowestRank = NOBODY;
   /** The lowest threshold of all readers that do not use the agent's. */
   #readersRank = NOBODY;
@@ -81,7 +87,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
     this.#level = options.level;
     this.errorStacks = options.errorStacks ?? false;
     this.#redactor = new Redactor(options.redact);
-    this.#content = new RecordContent(this.#redactor);
+    this.#content = new RecordContent(this.#redactor, this.errorStacks);
     this.#findSourceMap = options.findSourceMap;
   }
 
@@ -94,7 +100,7 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   get subscribers(): number {
-    return this.#subscribers.size;
+    return this.#streams;
   }
 
   get nextSequence(): number {
@@ -123,61 +129,29 @@ export class LogHubImpl implements LogHub, RecordIntake {
   }
 
   addSink(sink: LogSink): () => void {
-    // Wrapped, so that removing a sink that was added twice removes it only once.
-    const added: LogSink = {
-      ...(sink.level === undefined ? {} : { level: sink.level }),
-      write: (line, level) => sink.write(line, level),
-    };
-    this.#sinks.add(added);
-    this.#computeRanks();
-    return () => {
-      this.#sinks.delete(added);
-      this.#computeRanks();
-    };
+    const style = this.#sinkStyle;
+    const push: Reader['push'] = (record, level) => sink.write(record.line(style), level);
+    return this.#add({ rank: rankOf(sink.level ?? 'trace'), isOutput: true, wanted: undefined, location: style.location, push });
   }
 
   addRecordSink(sink: RecordSink): () => void {
-    const added: RecordSink = {
-      ...(sink.level === undefined ? {} : { level: sink.level }),
-      write: (record) => sink.write(record),
-    };
     this.#nextSequence = Math.max(this.#nextSequence, sink.firstSequence ?? 0);
-    this.#recordSinks.add(added);
-    this.#computeRanks();
-    return () => {
-      this.#recordSinks.delete(added);
-      this.#computeRanks();
-    };
+    const wanted = sink.level === undefined ? undefined : rankOf(sink.level);
+    const { location } = this.#sinkStyle;
+    const push: Reader['push'] = PRINTS_AT_ONCE in sink ? (record) => sink.write(record) : (record) => sink.write(record.detach());
+    return this.#add({ rank: 0, isOutput: false, wanted, location, push });
   }
 
   openQueue(options: QueueOptions): RecordQueue {
-    const queue = new RecordQueueImpl(options, {
-      onClose: () => this.#unsubscribe(subscriber),
-      onLoss: (count) => this.#metrics.incrCounter(LOG_METRICS.dropped, count),
-    });
-    const subscriber: Subscriber = {
-      rank: rankOf(options.level),
-      location: options.location,
-      push: (record) => queue.push(record),
-    };
-    this.#subscribers.add(subscriber);
-    this.#handleSubscribersChanged();
+    // The queue comes first, because it checks the options.
+    const queue = new RecordQueueImpl(options, { onClose: () => remove(), onLoss: this.#countLoss });
+    const remove = this.#addStream(options, queue);
     return queue;
   }
 
   subscribe(options: SubscribeOptions): LogSubscription {
-    const subscription = new BufferedSubscription(options, {
-      onClose: () => this.#unsubscribe(subscriber),
-      onReport: (dropped) => this.#metrics.incrCounter(LOG_METRICS.dropped, dropped),
-    });
-    const style: LineStyle = { json: options.json ?? false, location: options.location ?? false };
-    const subscriber: Subscriber = {
-      rank: rankOf(options.level),
-      location: style.location,
-      push: (record) => subscription.push(record.bytes(style)),
-    };
-    this.#subscribers.add(subscriber);
-    this.#handleSubscribersChanged();
+    const subscription = new BufferedSubscription(options, { onClose: () => remove(), onLoss: this.#countLoss });
+    const remove = this.#addStream(options, subscription.queue);
     return subscription;
   }
 
@@ -185,93 +159,65 @@ export class LogHubImpl implements LogHub, RecordIntake {
     // An output that logs would recurse forever, so its records are discarded.
     if (this.#publishing) return;
     const rank = rankOf(level);
-    const sinkRank = this.#levels.rankFor(source.name) ?? rankOf(this.#level);
+    const sinkRank = this.#levels.rankFor(source.name) ?? this.#ownRank;
     // The record may have passed only because of another logger's level.
     if (rank < this.#readersRank && rank < sinkRank) return;
     this.#publishing = true;
     try {
       shareEncodings(true);
-      const record = new FormattedRecord(
-        this.#nextSequence,
-        {
-          level,
-          time: time ?? this.#clock.now(),
-          name: source.name,
-          message: this.#content.message(message),
-          implied: this.#content.implied(source.implied),
-          fields: this.errorStacks ? this.#content.detailedFields(message, fields) : this.#content.fields(fields),
-          callSite: rank >= this.#locationRank ? CallSite.capture(CALLER_DEPTH, this.#findSourceMap) : undefined,
-        },
-        this.formats,
-      );
+      const listed = this.#content.record(source, level, time ?? this.#clock.now(), message, fields);
+      if (rank >= this.#locationRank) listed.callSite = CallSite.capture(CALLER_DEPTH, this.#findSourceMap);
+      const record = new FormattedRecord(this.#nextSequence, listed, this.formats);
       this.#nextSequence += 1;
-      if (rank >= sinkRank) this.#writeToSinks(rank, record);
-      for (const sink of this.#recordSinks) this.#writeGuarded(writeRecord, sink, record);
-      for (const subscriber of this.#subscribers)
-        if (rank >= subscriber.rank) this.#writeGuarded(pushRecord, subscriber, record);
+      for (const reader of this.#readers) {
+        if (rank < reader.rank || (reader.isOutput && rank < sinkRank)) continue;
+        try {
+          pendingOf(reader.push(record, level))?.catch(() => this.#countFailure());
+        } catch {
+          this.#countFailure();
+        }
+      }
     } finally {
       this.#publishing = false;
       shareEncodings(false);
     }
   }
 
-  #writeToSinks(rank: number, record: FormattedRecord): void {
-    for (const sink of this.#sinks) {
-      if (sink.level !== undefined && rank < rankOf(sink.level)) continue;
-      this.#writeGuarded(this.#writeLine, sink, record);
-    }
-  }
-
-  readonly #writeLine = (sink: LogSink, record: FormattedRecord): unknown =>
-    sink.write(record.line(this.#sinkStyle), record.record.level);
-
-  /** Takes the arguments of `write`, which spares a closure for each record and output. */
-  #writeGuarded<To>(write: (to: To, record: FormattedRecord) => unknown, to: To, record: FormattedRecord): void {
-    try {
-      pendingOf(write(to, record))?.catch(() => this.#countFailure());
-    } catch {
-      this.#countFailure();
-    }
-  }
+  readonly #countLoss = (): void => this.#metrics.incrCounter(LOG_METRICS.dropped, 1);
 
   /** These errors cannot be logged, because logging itself failed. */
   #countFailure(): void {
     this.#metrics.incrCounter(LOG_METRICS.sinkError, 1, { sink: 'hub' });
   }
 
-  #unsubscribe(subscriber: Subscriber): void {
-    this.#subscribers.delete(subscriber);
-    this.#handleSubscribersChanged();
+  /** @returns a function that removes the reader again */
+  #add(reader: Reader): () => void {
+    // The list is replaced, because a reader may come or go while a record is passed on.
+    this.#readers = [...this.#readers, reader];
+    this.#computeRanks();
+    return () => {
+      this.#readers = this.#readers.filter((other) => other !== reader);
+      this.#computeRanks();
+    };
   }
 
-  #handleSubscribersChanged(): void {
-    this.#metrics.setGauge(LOG_METRICS.subscribers, this.#subscribers.size);
-    this.#computeRanks();
+  #addStream({ level, location = false }: SubscribeOptions, queue: RecordQueueImpl): () => void {
+    const push: Reader['push'] = (record) => queue.push(record);
+    const remove = this.#add({ rank: rankOf(level), isOutput: false, wanted: rankOf(level), location, push });
+    this.#metrics.setGauge(LOG_METRICS.subscribers, (this.#streams += 1));
+    return () => {
+      remove();
+      this.#metrics.setGauge(LOG_METRICS.subscribers, (this.#streams -= 1));
+    };
   }
 
   #computeRanks(): void {
-    const ownRank = Math.min(rankOf(this.#level), this.#levels.lowestRank);
-    const { location } = this.#sinkStyle;
-    const readers = [
-      ...this.#subscribers,
-      // Record sinks get the call sites that outputs print, but do not cause any to be captured.
-      ...[...this.#recordSinks].map(({ level }) => ({ rank: level === undefined ? ownRank : rankOf(level), location })),
-    ];
-    const outputs = [...this.#sinks].map(({ level }) => ({
-      rank: Math.max(ownRank, level === undefined ? 0 : rankOf(level)),
-      location,
-    }));
-    const lowest = (of: readonly { readonly rank: number }[]): number =>
-      Math.min(NOBODY, ...of.map(({ rank }) => rank));
-    const all = [...readers, ...outputs];
-    this.#lowestRank = lowest(all);
-    this.#readersRank = lowest([
-      ...this.#subscribers,
-      ...[...this.#recordSinks].flatMap(({ level }) => (level === undefined ? [] : [{ rank: rankOf(level) }])),
-    ]);
-    this.#locationRank = lowest(all.filter((reader) => reader.location));
+    this.#ownRank = rankOf(this.#level);
+    const ownRank = Math.min(this.#ownRank, this.#levels.lowestRank);
+    const lowest = (isCounted: (reader: Reader) => boolean): number =>
+      Math.min(NOBODY, ...this.#readers.filter(isCounted).map(({ rank, wanted }) => wanted ?? Math.max(ownRank, rank)));
+    this.#lowestRank = lowest(() => true);
+    this.#readersRank = lowest(({ wanted }) => wanted !== undefined);
+    this.#locationRank = lowest(({ location }) => location);
   }
 }
-
-const writeRecord = (sink: RecordSink, record: FormattedRecord): unknown => sink.write(record);
-const pushRecord = (subscriber: Subscriber, record: FormattedRecord): void => subscriber.push(record);

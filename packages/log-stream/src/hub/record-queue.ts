@@ -1,11 +1,9 @@
 import type { LogLevel } from '@steppe/runtime';
 import type { LineStyle, PublishedRecord } from './published-record.js';
-import { RecordRing } from './record-ring.js';
 
+// Nomad buffers 512 records, which would drop most of a synchronous burst.
 const MAX_RECORDS = 16_384;
 const MAX_BYTES = 4 * 1024 * 1024;
-/** Number of bytes that a gap takes up in the buffer. */
-const GAP_BYTES = 64;
 
 export interface QueueOptions extends LineStyle {
   /** Threshold of this reader, independent of the agent's. */
@@ -49,70 +47,70 @@ export interface RecordQueue {
   close(): void;
 }
 
-type Queued = FeedItem & { readonly length: number };
+export interface QueueEvents {
+  readonly onClose: () => void;
+  readonly onLoss: () => void;
+  /** See `SubscribeOptions.onFull`. */
+  readonly onFull?: (() => void) | undefined;
+}
 
 export class RecordQueueImpl implements RecordQueue {
+  /** The number of waiting lines. At most one gap precedes each. */
+  lines = 0;
   readonly #options: QueueOptions;
-  readonly #onClose: () => void;
-  readonly #onLoss: (count: number) => void;
-  readonly #ring: RecordRing<Queued>;
-  /** Records lost since the last one that was accepted. */
-  #gap: FeedGap | undefined;
+  readonly #events: QueueEvents;
+  /** The newer items, and the older ones in reverse, because `shift` would move all items of a long list. */
+  #newer: FeedItem[] = [];
+  #older: FeedItem[] = [];
+  #bytes = 0;
   #closed = false;
 
-  constructor(
-    options: QueueOptions,
-    { onClose, onLoss }: { readonly onClose: () => void; readonly onLoss: (count: number) => void },
-  ) {
+  constructor(options: QueueOptions, events: QueueEvents) {
+    const { maxRecords = MAX_RECORDS } = options;
+    if (!Number.isInteger(maxRecords) || maxRecords < 1) throw new RangeError(`maxRecords must be a positive integer: ${maxRecords}`);
     this.#options = options;
-    this.#onClose = onClose;
-    this.#onLoss = onLoss;
-    this.#ring = new RecordRing(options.maxRecords ?? MAX_RECORDS, options.maxBytes ?? MAX_BYTES);
+    this.#events = events;
   }
 
   /** Called by the hub for each record that passes the threshold. */
   push(record: PublishedRecord): void {
     const verdict = this.#options.accepts?.(record) ?? true;
-    if (this.#closed || verdict === false) return;
+    if (verdict === false) return;
     const { sequence } = record;
-    const wasEmpty = this.#ring.size === 0 && this.#gap === undefined;
     const line = verdict === 'unknown' ? undefined : record.bytes(this.#options);
-    if (line === undefined || !this.#append({ kind: 'line', sequence, line, length: line.length })) {
-      const { from = sequence, lost = 0 } = this.#gap ?? {};
-      this.#gap = { kind: 'gap', from, to: sequence, lost: lost + 1 };
-      this.#onLoss(1);
+    if (line !== undefined && !this.#fits(line)) this.#events.onFull?.();
+    if (this.#closed) return;
+    const wasEmpty = this.#newer.length + this.#older.length === 0;
+    if (line !== undefined && this.#fits(line)) {
+      this.#newer.push({ kind: 'line', sequence, line });
+      this.lines += 1;
+      this.#bytes += line.length;
+    } else {
+      const gap = this.#newer.at(-1)?.kind === 'gap' ? (this.#newer.pop() as FeedGap) : undefined;
+      this.#newer.push({ kind: 'gap', from: gap?.from ?? sequence, to: sequence, lost: (gap?.lost ?? 0) + 1 });
+      this.#events.onLoss();
     }
     if (wasEmpty) this.#options.onReadable?.();
   }
 
   take(): FeedItem | undefined {
-    const item = this.#ring.shift();
-    if (item !== undefined) return item;
-    const gap = this.#gap;
-    this.#gap = undefined;
-    return gap;
+    if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.reverse(), this.#older];
+    const item = this.#older.pop();
+    if (item?.kind !== 'line') return item;
+    this.lines -= 1;
+    this.#bytes -= item.line.length;
+    return item;
   }
 
   close(): void {
     if (this.#closed) return;
     this.#closed = true;
-    this.#ring.clear();
-    this.#gap = undefined;
-    this.#onClose();
+    this.#newer.length = this.#older.length = this.lines = 0;
+    this.#events.onClose();
   }
 
-  /** Appends an item after the pending gap, if both fit. */
-  #append(item: Queued): boolean {
-    const gap = this.#gap;
-    if (gap === undefined) {
-      if (!this.#ring.fits(item)) return false;
-      this.#ring.push(item);
-      return true;
-    }
-    if (!this.#ring.fits({ length: item.length + GAP_BYTES }, 2)) return false;
-    this.#ring.push({ ...gap, length: GAP_BYTES });
-    this.#ring.push(item);
-    this.#gap = undefined;
-    return true;
+  #fits({ length }: Uint8Array): boolean {
+    const { maxRecords = MAX_RECORDS, maxBytes = MAX_BYTES } = this.#options;
+    return this.lines < maxRecords && this.#bytes + length <= maxBytes;
   }
 }

@@ -27,7 +27,7 @@ export interface LogSubscription {
   readonly dropped: number;
   /**
    * Queues `[WARN] Monitor dropped <n> logs during monitor request` and resets the count; does nothing if no record was
-   * lost. A full buffer drops its oldest record to make room, and counts it.
+   * lost. Reports that the reader has not taken are added up.
    */
   reportDropped(): void;
   /** Frees the buffer and stops receiving records. Idempotent. */

@@ -1,6 +1,6 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { HEARTBEAT, encodeFrame } from '../wire/frame.js';
-import type { ByteSink } from './byte-sink.js';
+import type { GatedSink } from './gated-sink.js';
 
 /** Payload bytes of a full frame. */
 const FRAME_BYTES = 1_024;
@@ -22,9 +22,7 @@ export interface FrameWriterOptions {
 
 export interface FrameWriterDeps {
   readonly clock: Clock;
-  readonly sink: ByteSink;
-  /** Called when a slow reader can accept data again. */
-  readonly onUnblocked: () => void;
+  readonly out: GatedSink;
 }
 
 /**
@@ -33,26 +31,32 @@ export interface FrameWriterDeps {
  */
 export class FrameWriter {
   readonly #options: FrameWriterOptions;
-  readonly #deps: FrameWriterDeps;
+  readonly #out: GatedSink;
   readonly #timers: Timer[];
   readonly #buffer = Buffer.alloc(FRAME_BYTES);
   #length = 0;
   /** Whether any bytes arrived since the last flush. */
   #begun = false;
   #offset = 0;
-  #blocked = false;
-  #closed = false;
 
-  constructor(options: FrameWriterOptions, deps: FrameWriterDeps) {
+  constructor(options: FrameWriterOptions, { clock, out }: FrameWriterDeps) {
     this.#options = options;
-    this.#deps = deps;
-    this.#timers = [deps.clock.setTicker(FLUSH_MS, () => this.flush())];
-    if (!options.plain) this.#timers.push(deps.clock.setTicker(HEARTBEAT_MS, () => this.#beat()));
+    this.#out = out;
+    this.#timers = [clock.setTicker(FLUSH_MS, () => this.flush())];
+    if (!options.plain) this.#timers.push(clock.setTicker(HEARTBEAT_MS, () => out.write(HEARTBEAT)));
   }
 
-  /** Whether the reader is blocked. */
-  get blocked(): boolean {
-    return this.#blocked;
+  /** Adds all bytes; resolves when the reader can accept more or has disconnected. See {@link add}. */
+  async write(bytes: Uint8Array, offset: number): Promise<void> {
+    const { gate } = this.#out;
+    for (let at = 0; !gate.isClosed && (at < bytes.length || !gate.isOpen); at = this.add(bytes, at, offset))
+      if (!gate.isOpen) await gate.passed();
+  }
+
+  /** Writes the last bytes. */
+  async end(): Promise<void> {
+    await this.#out.gate.passed();
+    this.flush();
   }
 
   /**
@@ -62,7 +66,7 @@ export class FrameWriter {
    */
   add(bytes: Uint8Array, from: number, offset: number): number {
     let at = from;
-    while (at < bytes.length && !this.#blocked && !this.#closed) {
+    while (at < bytes.length && this.#out.gate.isOpen) {
       if (!this.#begun) {
         this.#begun = true;
         this.#offset = offset;
@@ -78,16 +82,15 @@ export class FrameWriter {
 
   /** Ends the burst: writes the buffered bytes and resets the offset. Does nothing while the reader is blocked. */
   flush(): void {
-    if (!this.#begun || this.#blocked || this.#closed) return;
+    if (!this.#begun || !this.#out.gate.isOpen) return;
     // Nomad: after a burst that filled its frames exactly, the timer sends a frame without data.
     if (this.#length > 0 || (this.#options.fileEvent !== '' && !this.#options.plain)) this.#emit();
     this.#begun = this.#length > 0;
     this.#offset = 0;
   }
 
-  /** Stops the timers; nothing more is written. */
+  /** Stops the timers. */
   close(): void {
-    this.#closed = true;
     for (const timer of this.#timers) timer.cancel();
   }
 
@@ -98,24 +101,10 @@ export class FrameWriter {
     const data = Buffer.from(this.#buffer.subarray(0, end));
     this.#buffer.copyWithin(0, end, this.#length);
     this.#length -= end;
-    this.#write(
+    this.#out.write(
       this.#options.plain ? data : encodeFrame({ data, fileEvent: this.#options.fileEvent, offset: this.#offset }),
     );
     return end;
-  }
-
-  #beat(): void {
-    if (!this.#blocked && !this.#closed) this.#write(HEARTBEAT);
-  }
-
-  #write(bytes: Uint8Array): void {
-    if (this.#deps.sink.write(bytes)) return;
-    this.#blocked = true;
-    this.#deps.sink.onDrain(() => {
-      if (this.#closed) return;
-      this.#blocked = false;
-      this.#deps.onUnblocked();
-    });
   }
 }
 

@@ -1,8 +1,9 @@
 import type { Clock, LogLevel, Timer } from '@steppe/runtime';
+import { onAbort } from '@steppe/runtime/internal';
 import type { LogHub } from '../hub/log-hub.js';
-import type { LogSubscription } from '../hub/subscription.js';
 import type { ByteSink } from './byte-sink.js';
 import { FrameWriter } from './frame-writer.js';
+import { streamTo, type GatedSink } from './gated-sink.js';
 
 const REPORT_DROPPED_MS = 3_000;
 
@@ -45,100 +46,49 @@ export class MonitorStream {
    */
   run(sink: ByteSink, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     if (signal.aborted) return Promise.resolve();
-    return new Promise((resolve, reject) => {
-      const pump = new MonitorPump(this.#options, { ...this.#deps, sink }, (error) => {
-        signal.removeEventListener('abort', onAbort);
-        if (error === undefined) resolve();
-        else reject(error.reason);
-      });
-      const onAbort = (): void => pump.close();
-      signal.addEventListener('abort', onAbort, { once: true });
-    });
+    return streamTo(sink, signal, (out) => pumpLines(this.#options, this.#deps, out));
   }
 }
 
-type OnClosed = (error?: { readonly reason: unknown }) => void;
-
-/** Moves lines from the subscription through the frame writer to the sink. */
-class MonitorPump {
-  readonly #clock: Clock;
-  readonly #subscription: LogSubscription;
-  readonly #frames: FrameWriter;
-  readonly #reporter: Timer;
-  readonly #onClosed: OnClosed;
+/** Moves lines from a subscription through the frame writer to the sink, until the stream is over. */
+function pumpLines({ plain = false, ...options }: MonitorOptions, { hub, clock }: MonitorDeps, out: GatedSink): Promise<void> {
   /** A line that the reader accepted only in part, and the position reached. */
-  #rest: { readonly line: Uint8Array; readonly at: number } | undefined;
-  #scheduled: Timer | undefined;
-  #draining = false;
-  #closed = false;
-
-  constructor(
-    options: MonitorOptions,
-    { hub, clock, sink }: MonitorDeps & { readonly sink: ByteSink },
-    onClosed: OnClosed,
-  ) {
-    const { plain = false, ...subscribe } = options;
-    this.#clock = clock;
-    this.#onClosed = onClosed;
-    this.#subscription = hub.subscribe({
-      ...subscribe,
-      // Deferred, because a log call must not depend on the state of a socket.
-      onReadable: () => this.#schedule(),
-      // Synchronous, because records would be lost otherwise: a long burst arrives within one turn of the event loop.
-      onFull: () => this.#drain(),
-    });
-    this.#frames = new FrameWriter(
-      { plain, fileEvent: 'log', wholeCharacters: true },
-      { clock, sink: this.guardSink(sink), onUnblocked: () => this.#drain() },
-    );
-    this.#reporter = clock.setTicker(REPORT_DROPPED_MS, () => this.#subscription.reportDropped());
-  }
-
-  close(error?: { readonly reason: unknown }): void {
-    if (this.#closed) return;
-    this.#closed = true;
-    this.#subscription.close();
-    this.#frames.close();
-    this.#reporter.cancel();
-    this.#scheduled?.cancel();
-    this.#rest = undefined;
-    this.#onClosed(error);
-  }
-
-  /** An error of the sink must end the stream, not fail the log call or timer that triggered the write. */
-  guardSink(sink: ByteSink): ByteSink {
-    return {
-      write: (bytes) => {
-        try {
-          return sink.write(bytes);
-        } catch (reason) {
-          this.close({ reason });
-          return true;
-        }
-      },
-      onDrain: (callback) => sink.onDrain(callback),
-    };
-  }
-
-  #schedule(): void {
-    this.#scheduled ??= this.#clock.setTimer(0, () => {
-      this.#scheduled = undefined;
-      this.#drain();
-    });
-  }
-
-  #drain(): void {
-    if (this.#draining) return;
-    this.#draining = true;
-    try {
-      while (!this.#frames.blocked && !this.#closed) {
-        const { line, at } = this.#rest ?? { line: this.#subscription.take(), at: 0 };
-        if (line === undefined) return;
-        const reached = this.#frames.add(line, at, 0);
-        this.#rest = reached < line.length ? { line, at: reached } : undefined;
-      }
-    } finally {
-      this.#draining = false;
+  let rest: { readonly line: Uint8Array; readonly at: number } | undefined;
+  let scheduled: Timer | undefined;
+  let isDraining = false;
+  const drain = (): void => {
+    if (isDraining) return;
+    isDraining = true;
+    while (out.gate.isOpen) {
+      const { line, at } = rest ?? { line: subscription.take(), at: 0 };
+      if (line === undefined) break;
+      const reached = frames.add(line, at, 0);
+      rest = reached < line.length ? { line, at: reached } : undefined;
     }
-  }
+    isDraining = false;
+  };
+  const subscription = hub.subscribe({
+    ...options,
+    // Deferred, because a log call must not depend on the state of a socket.
+    onReadable: () => {
+      scheduled ??= clock.setTimer(0, () => {
+        scheduled = undefined;
+        drain();
+      });
+    },
+    // Synchronous, because records would be lost otherwise: a long burst arrives within one turn of the event loop.
+    onFull: drain,
+  });
+  const frames = new FrameWriter({ plain, fileEvent: 'log', wholeCharacters: true }, { clock, out });
+  const reporter = clock.setTicker(REPORT_DROPPED_MS, () => subscription.reportDropped());
+  out.onDrain = drain;
+  return new Promise((resolve) => {
+    onAbort(out.over, () => {
+      subscription.close();
+      frames.close();
+      reporter.cancel();
+      scheduled?.cancel();
+      resolve();
+    });
+  });
 }

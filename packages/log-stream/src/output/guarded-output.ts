@@ -89,7 +89,7 @@ class StreamGuard implements Output {
     const stream = this.#stream;
     if (this.#held !== undefined) return this.#hold(this.#held, line);
     const result = this.#send(line);
-    if (isExiting()) this.#flush?.();
+    if (this.#flush !== undefined && isExiting()) this.#flush();
     if (stream.writableLength > MAX_BACKLOG) this.#grace ??= setTimeout(() => this.#endGrace(), GRACE_MS).unref();
     const failure = this.#failure;
     if (failure === undefined) return result;

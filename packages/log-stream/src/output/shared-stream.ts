@@ -22,6 +22,9 @@ export class SharedStream {
   /** The length of a write that was under way before, and ends unseen. */
   #unfollowed: number;
   #hasLostData = false;
+  /** The callback and the length of the write that is under way. */
+  #done: Done | undefined;
+  #length = 0;
 
   constructor(stream: Writable) {
     this.#stream = stream;
@@ -43,7 +46,8 @@ export class SharedStream {
   }
 
   writeLine(line: string): unknown {
-    if (this.#end > this.#linesEnd) this.#linesStart = this.#end;
+    const end = this.#end;
+    if (end > this.#linesEnd) this.#linesStart = end;
     this.#linesEnd = Infinity;
     try {
       return this.#stream.write(line);
@@ -87,20 +91,28 @@ export class SharedStream {
     this.passed = chunks;
     this.#finished += this.#unfollowed;
     this.#unfollowed = 0;
-    return (error) => {
-      if (error) {
-        this.#noteLoss();
-        // After a synchronous failure, the stream takes more data until the next tick.
-        process.nextTick(() => this.#noteLoss());
-      }
-      this.passed = undefined;
-      this.#finished += this.#lengthOf(chunks);
-      done(error);
-    };
+    this.#done = done;
+    this.#length = this.#lengthOf(chunks);
+    return this.#finish;
   }
 
+  readonly #finish: Done = (error) => {
+    if (error) {
+      this.#noteLoss();
+      // After a synchronous failure, the stream takes more data until the next tick.
+      process.nextTick(() => this.#noteLoss());
+    }
+    this.passed = undefined;
+    this.#finished += this.#length;
+    this.#length = 0;
+    this.#done?.(error);
+  };
+
   #lengthOf(chunks: readonly Chunk[]): number {
-    return this.#stream.writableObjectMode ? chunks.length : chunks.reduce((sum, { chunk }) => sum + chunk.length, 0);
+    if (this.#stream.writableObjectMode) return chunks.length;
+    let length = 0;
+    for (const { chunk } of chunks) length += chunk.length;
+    return length;
   }
 
   #noteLoss(): void {

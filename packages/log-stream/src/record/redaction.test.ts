@@ -62,6 +62,8 @@ const VALUES: Record<string, () => object> = {
     cookie: { id: SECRET },
   }),
   'entries of an environment': () => ({ list: [{ name: 'DB_PASSWORD', value: SECRET }] }),
+  'one entry': () => ({ name: 'DB_PASSWORD', value: SECRET }),
+  'one entry beside an object': () => ({ since: new Map(), key: 'token', value: SECRET }),
   'entries as pairs': () => ({ list: [['API_TOKEN', SECRET]] }),
   request,
   response,

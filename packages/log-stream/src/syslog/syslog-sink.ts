@@ -3,6 +3,7 @@ import { startProgram, withoutServiceVariables } from '@steppe/runtime/internal'
 import type { ChildProcessByStdio } from 'node:child_process';
 import type { Writable } from 'node:stream';
 import { logStreamError } from '../errors.js';
+import { contentOf } from '../format/text-line.js';
 import type { LogSink } from '../hub/log-hub.js';
 import { LOG_METRICS } from '../metrics.js';
 
@@ -142,13 +143,8 @@ function* partsOf(message: string): Generator<string> {
   }
 }
 
-/** The system log adds its own time and level. */
-const PREAMBLE = /^\S+ \[[A-Z]+\] {1,2}/;
-
 /** Reduces a message to one line, because a line feed could inject another message with its own priority. */
 function messageOf(line: string): string {
-  return line
-    .replace(/\n$/, '')
-    .replace(PREAMBLE, '')
-    .replaceAll(/\p{Cc}/gu, (char) => `#${(char.codePointAt(0) ?? 0).toString(8).padStart(3, '0')}`);
+  // The system log adds its own time and level.
+  return contentOf(line).replaceAll(/\p{Cc}/gu, (char) => `#${(char.codePointAt(0) ?? 0).toString(8).padStart(3, '0')}`);
 }

@@ -15,6 +15,7 @@ export class KeyPaths {
 
   /** Whether {@link matches} can hold for a key. */
   mayEndAt(key: string): boolean {
+    if (this.#paths.length === 0) return false;
     return this.hasOpenEnd || namesOf(key).some((name) => this.#paths.some((names) => names.at(-1) === name));
   }
 

@@ -38,16 +38,17 @@ export class KeyRules {
       mayEndPath: this.paths.mayEndAt(key),
       holdsHeaders: /^(?:raw|request|response)?_?headers$/i.test(name),
       isSummarized: TELLING_KEYS.get(key),
+      isOrdinary: false,
     };
     // A header can also be a pair of `name` and `value`.
     const isSpecial = key === 'value' || rule.mayEndPath || rule.holdsHeaders || rule.isSummarized !== undefined;
-    const complete = { ...rule, isOrdinary: !isSpecial && rule.secretFrom > PLACE.plain };
+    rule.isOrdinary = !isSpecial && rule.secretFrom > PLACE.plain;
     if (this.#size > MAX_SIZE) {
       this.#rules.clear();
       this.#size = 0;
     }
     this.#size += key.length;
-    this.#rules.set(key, complete);
-    return complete;
+    this.#rules.set(key, rule);
+    return rule;
   }
 }

@@ -1,7 +1,8 @@
+import { types } from 'node:util';
 import { FieldRedaction, isObjectLiteral } from './field-redaction.js';
 import { KeyRules } from './key-rules.js';
 import { readFields, type Fields } from './read-fields.js';
-import { isCredentialHeader, namesSecret, PLACE, type Place } from './secret-keys.js';
+import { isCredentialHeader, isSecretPair, namesSecret, PLACE, type Place } from './secret-keys.js';
 import { mayHaveUrl, redactText } from './secret-text.js';
 import { isSummarized, summarize } from './summary.js';
 
@@ -50,6 +51,36 @@ export class Redactor {
     return this.#each(fields, kind === 'instance' ? PLACE.instance : PLACE.plain);
   }
 
+  /** Whether none of the keys says anything about its value. */
+  areOrdinary(keys: readonly string[]): boolean {
+    return keys.every((key) => this.#rules.of(key).isOrdinary);
+  }
+
+  /**
+   * Does the work of {@link fields} for the values of an object literal, in place.
+   * @param areOrdinary - what {@link areOrdinary} says about the keys, which the caller can remember
+   * @returns false, with the values as they were, if an object needs the closer look of {@link fields}
+   */
+  redactListed(keys: readonly string[], values: unknown[], areOrdinary: boolean): boolean {
+    let at = 0;
+    if (areOrdinary) while (at < values.length && this.#isOrdinary(values[at])) at += 1;
+    return at === values.length || this.#redactFrom(at, keys, values);
+  }
+
+  #redactFrom(first: number, keys: readonly string[], values: unknown[]): boolean {
+    const telling: number[] = [];
+    for (let at = first; at < values.length; at += 1) {
+      const rule = this.#rules.of(keys[at] as string);
+      if (rule.isOrdinary && this.#isOrdinary(values[at])) continue;
+      if (rule.isSummarized !== undefined || !isScalar(values[at])) return false;
+      telling.push(at);
+    }
+    const read = (key: string): unknown => values[keys.indexOf(key)];
+    const paired = keys.includes('value') && isSecretPair(read) ? 'value' : undefined;
+    for (const at of telling) values[at] = this.#run(keys[at], values[at], keys[at] === paired ? PLACE.secret : PLACE.plain);
+    return true;
+  }
+
   field(key: string, value: unknown): unknown {
     return this.#run(key, value, PLACE.plain);
   }
@@ -68,9 +99,10 @@ export class Redactor {
     return redactText(text, PLACE.plain);
   }
 
-  #isOrdinary(fields: Fields): boolean {
+  #isOrdinary(value: unknown): boolean {
+    if (isScalar(value)) return typeof value !== 'string' || !mayHaveUrl(value);
     try {
-      return skipOrdinary(fields, this.#rules, MAX_ORDINARY) >= 0;
+      return skipMember(value, this.#rules, MAX_ORDINARY) >= 0;
     } catch {
       return false;
     }
@@ -78,7 +110,8 @@ export class Redactor {
 
   #each(copy: Record<string, unknown>, place: Place): Fields {
     const liveValues = this.#liveValues;
-    for (const key in copy) copy[key] = this.#run(key, copy[key], place);
+    const isPair = isSecretPair((key) => copy[key]);
+    for (const key in copy) copy[key] = this.#run(key, copy[key], isPair && key === 'value' ? PLACE.secret : place);
     if (this.#liveValues === liveValues) return copy;
     // The fields may be the options of a client, with a callback further down.
     for (const key in copy) if (typeof copy[key] === 'string') copy[key] = this.detail(key, copy[key]);
@@ -86,6 +119,9 @@ export class Redactor {
   }
 
   #run(key: string | undefined, value: unknown, place: Place): unknown {
+    // Text needs no walk, unless a path of the option `redact` may lead to it.
+    const rule = typeof value === 'string' && place === PLACE.plain ? this.#rules.of(key ?? '') : undefined;
+    if (rule?.mayEndPath === false) return redactText(value as string, rule.secretFrom === place ? PLACE.secret : place);
     const redaction = new FieldRedaction(this.#rules, this.#isInspected);
     const shown = redaction.run(key, value, place);
     if (redaction.hasError) this.#errors += 1;
@@ -95,6 +131,9 @@ export class Redactor {
     return this.#run(key, value, PLACE.live);
   }
 }
+
+const isScalar = (value: unknown): boolean =>
+  value === null || (typeof value !== 'object' && typeof value !== 'function' && typeof value !== 'symbol');
 
 /**
  * Recognizes small plain data with nothing to hide, which is nearly all that is logged, without allocating.
@@ -122,6 +161,7 @@ function skipMember(value: unknown, rules: KeyRules, budget: number): number {
   if (typeof value === 'function' || typeof value === 'symbol') return -1;
   if (typeof value !== 'object' || value === null) return budget - 1;
   const prototype: unknown = Object.getPrototypeOf(value);
+  if (prototype === Date.prototype && types.isDate(value)) return budget - 1;
   const isPlain = prototype === Object.prototype || prototype === Array.prototype;
   return isPlain && !('toJSON' in value) ? skipOrdinary(value, rules, budget) : -1;
 }

@@ -8,6 +8,8 @@ const INVALID_PASSWORD = /(:\/\/[\w.%-]{1,64}:)(?!\d{0,5}[/?#',])[^\s"@]{1,128}@
 /** The errors of HTTP clients quote their URLs. */
 const PASSWORD_PARAMETER =
   /([?&;#](?:password|passwd|pwd|x-amz-signature|api[-_]?key|(?:client_)?secret|(?:(?:access|refresh|id|auth|private)_|x-nomad-|x-amz-security-)?token)=)[^\s&;#"]+/gi;
+/** Each of the three has one of these, and most URLs have none. */
+const TELLING = /@|(?:pass(?:word|wd)|pwd|signature|key|secret|token)=/i;
 /** What separates a name from its value in a query, a form, JSON or a header. */
 const SEPARATOR = /(?:=|":|: )(?<=([\w-]{1,64})(?:=|":|: ))/g;
 /** A longer user name is a token, as in the URLs of Git and Sentry. */
@@ -15,9 +17,8 @@ const MAX_USER_LENGTH = 19;
 /** That of `?pwd=a`. */
 const MIN_URL_LENGTH = 6;
 
-/** Includes the path and query of a request, also within a text. */
-export const mayHaveUrl = (text: string): boolean =>
-  text.length >= MIN_URL_LENGTH && (text.includes('://') || text.includes('?'));
+/** Whether a text may have a URL with a user or a secret parameter. That includes the path and query of a request. */
+export const mayHaveUrl = (text: string): boolean => text.length >= MIN_URL_LENGTH && (text.includes('://') || text.includes('?')) && TELLING.test(text);
 
 /** Redacts the passwords of URLs. Outside of plain data, also cuts the text off at the value of a secret name. */
 export function redactText(text: string, place: Place): string {
