@@ -6,10 +6,7 @@ import { SerfCluster, type SerfMember } from '../simulation/serf-cluster.js';
 const SETTLE_MS = 150_000;
 /** Each step can end one of the five members. */
 const STEPS = 4;
-const SEEDS = Array.from(
-  { length: 6 },
-  (_, i) => Number(process.env['FUZZ_SEED'] ?? 0) + i,
-);
+const SEEDS = Array.from({ length: 6 }, (_, i) => Number(process.env['FUZZ_SEED'] ?? 0) + i);
 
 interface Report {
   readonly kind: 'missed' | 'dropped';

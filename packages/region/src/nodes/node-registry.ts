@@ -72,6 +72,8 @@ export interface NodeRegistryDeps {
   readonly leadership: Leadership;
   /** @internal */
   readonly lineage?: RegionLineage;
+  /** @internal */
+  readonly causeOfSilence?: (nodeId: string) => { readonly cause: string } | undefined;
   /** RPC addresses of the region's servers, as reachable by clients. */
   readonly servers: () => readonly string[];
   readonly clock: Clock;
@@ -422,7 +424,7 @@ export class NodeRegistry implements Startable {
     const node = state.snapshot().get(NODES, nodeId);
     if (node === undefined || node.status === 'down' || !leadership.isLeader) return;
     const term = this.#term;
-    logger.warn('node TTL expired', { node_id: nodeId });
+    logger.warn('node TTL expired', { node_id: nodeId, ...this.#deps.causeOfSilence?.(nodeId) });
     try {
       await transactWithEvaluations(state, (tx) => {
         const before = tx.get(NODES, nodeId);

@@ -19,6 +19,7 @@ import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { ServerPeers } from '../cluster/server-peers.js';
+import { ReportedStalls } from '../cluster/stalled-agents.js';
 import { usagePointsFetcher } from '../rpc/usage-endpoints.js';
 
 /** What client nodes report and fetch. */
@@ -33,6 +34,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
     bind(NodeRegistry),
     {
       lineage: RegionLineage,
+      stalls: ReportedStalls,
       config: AgentConfig,
       identity: AgentIdentity,
       addresses: AgentAddresses,
@@ -43,7 +45,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
       random: Random,
       logger: namedLogger('nomad'),
     },
-    ({ config, identity, addresses, peers, state, leadership, lineage, clock, random, logger }) => {
+    ({ config, identity, addresses, peers, state, leadership, lineage, stalls, clock, random, logger }) => {
       const { minHeartbeatTtlMs, maxHeartbeatsPerSecond, heartbeatGraceMs, failoverHeartbeatTtlMs } = config.server;
       return new NodeRegistry(
         {
@@ -57,6 +59,7 @@ export const nodesModule = new ContainerModule(({ bind }) => {
           state,
           leadership,
           lineage,
+          causeOfSilence: (nodeId) => stalls.causeOfSilence(nodeId),
           servers: () => [
             addresses.rpc,
             ...peers.sharingState(identity.region, leadership).map(({ clientAddress }) => clientAddress),
