@@ -55,7 +55,8 @@ suite('a region with three servers, TLS and ACLs', () => {
     worker = cluster.add({ name: 'worker', app: 'worker', config: `${configOf('client')} ${client}` });
     await cluster.start();
     await worker.put('/v1/acl/policy/reader', { Name: 'reader', Rules: 'agent { policy = "read" }' });
-    reader = (await worker.put<{ SecretID: string }>('/v1/acl/token', { Type: 'client', Policies: ['reader'] })).SecretID;
+    reader = (await worker.put<{ SecretID: string }>('/v1/acl/token', { Type: 'client', Policies: ['reader'] }))
+      .SecretID;
   });
   afterAll(() => cluster.stop());
 

@@ -5024,6 +5024,22 @@ export interface Paths {
       stream: StreamFrame;
     };
   };
+  '/v1/agent/pprof/heapsnapshot': {
+    /** A heap snapshot for Chrome's developer tools. It pauses the agent, and holds all its secrets. */
+    get: {
+      parameters: {
+        /** Node that answers: its ID, a prefix of it, or its name. */ node_id?: string;
+        /** Server that answers: its name, its ID, or `leader`. */
+        server_id?: string;
+        /** Another name for `node_id`. */
+        client_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+    };
+  };
   '/v1/agent/pprof/{rest}': {
     /** Runtime profiles: cmdline, profile, trace, and named ones such as heap. */
     get: {

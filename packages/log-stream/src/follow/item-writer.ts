@@ -59,7 +59,11 @@ function eventOf(item: FeedItem): Uint8Array {
 }
 
 /** Writes items as complete texts immediately, with a heartbeat every second. */
-function textItems(textOf: (item: FeedItem) => Uint8Array, heartbeat: string, { clock, out }: FrameWriterDeps): ItemWriter {
+function textItems(
+  textOf: (item: FeedItem) => Uint8Array,
+  heartbeat: string,
+  { clock, out }: FrameWriterDeps,
+): ItemWriter {
   const beats = clock.setTicker(HEARTBEAT_MS, () => out.write(Buffer.from(heartbeat)));
   return {
     write: async (items) => {
@@ -75,7 +79,8 @@ function textItems(textOf: (item: FeedItem) => Uint8Array, heartbeat: string, { 
 /** Writes items as lines in frames of the monitor, with the same timing. */
 function framedItems(plain: boolean, json: boolean, deps: FrameWriterDeps): ItemWriter {
   const frames = new FrameWriter({ plain, fileEvent: 'log', wholeCharacters: true }, deps);
-  const lineOf = (item: FeedItem): Uint8Array => (item.kind === 'gap' && !json ? Buffer.from(gapLine(item)) : objectOf(item));
+  const lineOf = (item: FeedItem): Uint8Array =>
+    item.kind === 'gap' && !json ? Buffer.from(gapLine(item)) : objectOf(item);
   return {
     write: (items) => frames.write(Buffer.concat(items.map(lineOf)), 0),
     end: () => frames.end(),

@@ -75,7 +75,11 @@ export class KeyList {
   #collect(isWhole: boolean): readonly string[] {
     const keys: string[] = [];
     // oxlint-disable-next-line typescript/no-this-alias -- a recursion could exhaust the stack
-    for (let list: KeyList = this; list.#parent !== undefined && (isWhole || list.#key !== undefined); list = list.#parent)
+    for (
+      let list: KeyList = this;
+      list.#parent !== undefined && (isWhole || list.#key !== undefined);
+      list = list.#parent
+    )
       if (list.#key !== undefined) keys.push(list.#key);
     this.#count(keys.length * MEMBER_SIZE);
     return keys.reverse();
@@ -107,7 +111,14 @@ export function membersOf(keys: readonly string[], prefixesFor = cachedPrefixes)
 export function prefixesOf(key: string): Prefixes {
   // Slices of one string, because a concatenation would be copied piece by piece into every line.
   const both = `","${escapeJson(key)}":"`;
-  return { key, first: `{${both.slice(2, -1)}`, plain: both.slice(1, -1), opening: both.slice(1), closing: both.slice(0, -1), both };
+  return {
+    key,
+    first: `{${both.slice(2, -1)}`,
+    plain: both.slice(1, -1),
+    opening: both.slice(1),
+    closing: both.slice(0, -1),
+    both,
+  };
 }
 
 function cachedPrefixes(key: string): Prefixes {

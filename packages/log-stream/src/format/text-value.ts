@@ -46,8 +46,11 @@ export function isList(value: unknown): boolean {
 
 /** A value in the form that prints the same lines, and can neither change nor keep an object alive. */
 export function renderValue(value: unknown): string | number | boolean | null | RenderedValue {
-  if (typeof value === 'string' || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value))) return value;
-  return value === undefined || value === null ? null : new RenderedValue(textValue(value), isList(value), encodeJsonValue(value));
+  if (typeof value === 'string' || typeof value === 'boolean' || (typeof value === 'number' && Number.isFinite(value)))
+    return value;
+  return value === undefined || value === null
+    ? null
+    : new RenderedValue(textValue(value), isList(value), encodeJsonValue(value));
 }
 
 /** The text of a value before quoting. Never throws. */

@@ -99,7 +99,10 @@ export class RecordBlock {
     this.#isLent = true;
     return () => {
       const reader = new CellReader(this.#cells, this.#keys, this.#texts.join(''));
-      const read = (n: number): StoredRecord => ({ sequence: this.sequenceAt(n), record: reader.record(this.timeAt(n)) });
+      const read = (n: number): StoredRecord => ({
+        sequence: this.sequenceAt(n),
+        record: reader.record(this.timeAt(n)),
+      });
       return Array.from({ length: this.length }, (_, n) => read(n)).filter(({ sequence }) => isWanted(sequence));
     };
   }
@@ -134,7 +137,8 @@ export class RecordBlock {
     if (typeof stored === 'number') {
       this.#addCell(NUMBER);
       this.#addCell(stored);
-    } else if (typeof stored !== 'object' || stored === null) this.#addCell(stored === null ? NULL : stored === true ? TRUE : FALSE);
+    } else if (typeof stored !== 'object' || stored === null)
+      this.#addCell(stored === null ? NULL : stored === true ? TRUE : FALSE);
     else {
       const kind = stored.isList ? LIST : stored.text === stored.json() ? JSON_ONLY : OBJECT;
       this.#addCell(kind);
@@ -176,7 +180,15 @@ class CellReader {
     const line = this.#next();
     const caller = line === NONE ? {} : { callSite: CallSite.at({ file: this.#text(), line }) };
     if (this.#next() === TRUE) this.#implied = this.#fields();
-    return { level, time, name, message, ...caller, implied: this.#implied, fields: Object.fromEntries(this.#fields()) };
+    return {
+      level,
+      time,
+      name,
+      message,
+      ...caller,
+      implied: this.#implied,
+      fields: Object.fromEntries(this.#fields()),
+    };
   }
 
   #fields(): readonly LogField[] {

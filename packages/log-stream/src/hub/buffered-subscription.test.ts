@@ -31,7 +31,12 @@ describe('BufferedSubscription', () => {
     expect(subscription.dropped).toBe(7);
     subscription.reportDropped();
     expect(subscription.dropped).toBe(0);
-    expect(takeAll(subscription)).toEqual(['0\n', '1\n', '2\n', '[WARN] Monitor dropped 7 logs during monitor request\n']);
+    expect(takeAll(subscription)).toEqual([
+      '0\n',
+      '1\n',
+      '2\n',
+      '[WARN] Monitor dropped 7 logs during monitor request\n',
+    ]);
     subscription.reportDropped();
     expect(subscription.take()).toBeUndefined();
   });

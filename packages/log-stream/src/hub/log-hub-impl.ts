@@ -131,14 +131,21 @@ export class LogHubImpl implements LogHub, RecordIntake {
   addSink(sink: LogSink): () => void {
     const style = this.#sinkStyle;
     const push: Reader['push'] = (record, level) => sink.write(record.line(style), level);
-    return this.#add({ rank: rankOf(sink.level ?? 'trace'), isOutput: true, wanted: undefined, location: style.location, push });
+    return this.#add({
+      rank: rankOf(sink.level ?? 'trace'),
+      isOutput: true,
+      wanted: undefined,
+      location: style.location,
+      push,
+    });
   }
 
   addRecordSink(sink: RecordSink): () => void {
     this.#nextSequence = Math.max(this.#nextSequence, sink.firstSequence ?? 0);
     const wanted = sink.level === undefined ? undefined : rankOf(sink.level);
     const { location } = this.#sinkStyle;
-    const push: Reader['push'] = PRINTS_AT_ONCE in sink ? (record) => sink.write(record) : (record) => sink.write(record.detach());
+    const push: Reader['push'] =
+      PRINTS_AT_ONCE in sink ? (record) => sink.write(record) : (record) => sink.write(record.detach());
     return this.#add({ rank: 0, isOutput: false, wanted, location, push });
   }
 

@@ -67,7 +67,8 @@ export class RecordQueueImpl implements RecordQueue {
 
   constructor(options: QueueOptions, events: QueueEvents) {
     const { maxRecords = MAX_RECORDS } = options;
-    if (!Number.isInteger(maxRecords) || maxRecords < 1) throw new RangeError(`maxRecords must be a positive integer: ${maxRecords}`);
+    if (!Number.isInteger(maxRecords) || maxRecords < 1)
+      throw new RangeError(`maxRecords must be a positive integer: ${maxRecords}`);
     this.#options = options;
     this.#events = events;
   }

@@ -15,7 +15,11 @@ export interface GatedSink {
 }
 
 /** Runs a stream, and rejects with its error or with that of the sink. */
-export async function streamTo(sink: ByteSink, signal: AbortSignal, run: (out: GatedSink) => Promise<void>): Promise<void> {
+export async function streamTo(
+  sink: ByteSink,
+  signal: AbortSignal,
+  run: (out: GatedSink) => Promise<void>,
+): Promise<void> {
   const gate = new Gate();
   const failed = new AbortController();
   const scope = new AbortScope({ signals: [signal, failed.signal] });

@@ -51,7 +51,11 @@ export class MonitorStream {
 }
 
 /** Moves lines from a subscription through the frame writer to the sink, until the stream is over. */
-function pumpLines({ plain = false, ...options }: MonitorOptions, { hub, clock }: MonitorDeps, out: GatedSink): Promise<void> {
+function pumpLines(
+  { plain = false, ...options }: MonitorOptions,
+  { hub, clock }: MonitorDeps,
+  out: GatedSink,
+): Promise<void> {
   /** A line that the reader accepted only in part, and the position reached. */
   let rest: { readonly line: Uint8Array; readonly at: number } | undefined;
   let scheduled: Timer | undefined;

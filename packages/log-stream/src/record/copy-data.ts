@@ -11,7 +11,13 @@ export function copyData(value: unknown, copies?: Map<object, object>): unknown 
     if (types.isDate(value)) return new Date(value);
     if (value instanceof Uint8Array) return Uint8Array.prototype.slice.call(value);
     if (!types.isMap(value) && !types.isSet(value) && !Array.isArray(value) && !isPlain(value)) return value;
-    const made = types.isMap(value) ? new Map() : types.isSet(value) ? new Set() : Array.isArray(value) ? [...value] : { ...value };
+    const made = types.isMap(value)
+      ? new Map()
+      : types.isSet(value)
+        ? new Set()
+        : Array.isArray(value)
+          ? [...value]
+          : { ...value };
     known.set(value, made);
     if (made instanceof Map) (value as Map<unknown, unknown>).forEach((member, key) => made.set(key, copy(member)));
     else if (made instanceof Set) (value as Set<unknown>).forEach((member) => made.add(copy(member)));

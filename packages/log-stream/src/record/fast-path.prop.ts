@@ -11,7 +11,22 @@ import { withErrorDetails } from './error-details.js';
 const REDACT = ['pin', 'user.id'];
 const JSON_LINE = { json: true, location: false };
 const TEXT_LINE = { json: false, location: false };
-const PIECES = ['plain words ', 'a', '"', '\\', '\n', '<', '\x7f', 'é', '\u061c', '東京', '\u202e', '🎉', '\ud83d', '\udc00'];
+const PIECES = [
+  'plain words ',
+  'a',
+  '"',
+  '\\',
+  '\n',
+  '<',
+  '\x7f',
+  'é',
+  '\u061c',
+  '東京',
+  '\u202e',
+  '🎉',
+  '\ud83d',
+  '\udc00',
+];
 const URLS = ['https://ada:hunter2@db/', '/a?token=hunter2', '/a?page=1', 'password', 'Authorization'];
 const KEYS = 'a b c d Z é 7 @level password token apiKey key name value pin user id headers _header socket __proto__';
 
@@ -35,7 +50,10 @@ test('the quick escapes are the general ones, for each character and for any mix
   expect(all.filter((char) => escapeJson(char) !== escapeAny(char))).toEqual([]);
   const long = all.slice(0, 128).map((char) => char.padStart(40));
   expect(long.map(escapeJson)).toEqual(long.map(escapeAny));
-  fc.assert(fc.property(text, (given) => escapeJson(given) === escapeAny(given)), { numRuns: 1_000 });
+  fc.assert(
+    fc.property(text, (given) => escapeJson(given) === escapeAny(given)),
+    { numRuns: 1_000 },
+  );
 });
 
 test('the fast path has the redaction and the bytes of the general one, also from the history', async () => {
@@ -65,8 +83,20 @@ test('the fast path has the redaction and the bytes of the general one, also fro
 
 test('a sink that reads a record later does not see what the caller has changed since', () => {
   const { logger, records } = start();
-  const create = () => ({ list: [{ n: 1 }], map: new Map([['a', [1]]]), set: new Set([1]), at: new Date(0), bytes: Buffer.from('a') });
-  const [bound, given, instance] = [{ n: 1 }, { n: 1, data: create() }, new (class { n = 1; })()];
+  const create = () => ({
+    list: [{ n: 1 }],
+    map: new Map([['a', [1]]]),
+    set: new Set([1]),
+    at: new Date(0),
+    bytes: Buffer.from('a'),
+  });
+  const [bound, given, instance] = [
+    { n: 1 },
+    { n: 1, data: create() },
+    new (class {
+      n = 1;
+    })(),
+  ];
   logger.with({ bound }).info('m', given);
   logger.info('m', { instance });
   bound.n = given.n = instance.n = given.data.bytes[0] = 2;

@@ -42,4 +42,6 @@ export class ImpliedFields {
 
 /** Sorts fields by the bytes of their keys. The last one with a key wins. */
 export const sortFields = (fields: readonly LogField[]): readonly LogField[] =>
-  fields.length < 2 ? fields : listOf(fields.map(([key]) => key)).members.map(({ position }) => fields[position] as LogField);
+  fields.length < 2
+    ? fields
+    : listOf(fields.map(([key]) => key)).members.map(({ position }) => fields[position] as LogField);

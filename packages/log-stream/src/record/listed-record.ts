@@ -20,7 +20,14 @@ export class ListedRecord implements LogRecord {
   declare callSite: CallSite | undefined;
 
   /** Runs each getter of the fields once. @throws if they cannot be enumerated */
-  constructor(level: RecordLevel, time: number, name: string, message: string, ofLogger: ImpliedFields, fields: LogFields) {
+  constructor(
+    level: RecordLevel,
+    time: number,
+    name: string,
+    message: string,
+    ofLogger: ImpliedFields,
+    fields: LogFields,
+  ) {
     let list = ofLogger.start;
     const values: unknown[] = [];
     for (const key in fields) {

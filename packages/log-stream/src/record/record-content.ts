@@ -24,7 +24,13 @@ export class RecordContent {
     this.#errorStacks = errorStacks;
   }
 
-  record({ name, implied }: RecordSource, level: RecordLevel, time: number, message: unknown, fields: LogFields): ListedRecord {
+  record(
+    { name, implied }: RecordSource,
+    level: RecordLevel,
+    time: number,
+    message: unknown,
+    fields: LogFields,
+  ): ListedRecord {
     const redactor = this.#redactor;
     const isText = typeof message === 'string';
     const text = isText ? redactor.text(message) : textValue(redactor.value(message));

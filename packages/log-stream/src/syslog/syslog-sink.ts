@@ -146,5 +146,8 @@ function* partsOf(message: string): Generator<string> {
 /** Reduces a message to one line, because a line feed could inject another message with its own priority. */
 function messageOf(line: string): string {
   // The system log adds its own time and level.
-  return contentOf(line).replaceAll(/\p{Cc}/gu, (char) => `#${(char.codePointAt(0) ?? 0).toString(8).padStart(3, '0')}`);
+  return contentOf(line).replaceAll(
+    /\p{Cc}/gu,
+    (char) => `#${(char.codePointAt(0) ?? 0).toString(8).padStart(3, '0')}`,
+  );
 }

@@ -62,7 +62,9 @@ describe('SourcePositions', () => {
     expect(positions.frameAt(anonymous, 6)).toMatchObject({ functionName: '(anonymous a.ts:41)', line: 51 });
     const call = { ...anonymous, lineNumber: 5, start: FUNCTION };
     expect(positions.frameOf(call)).toMatchObject({ functionName: '(anonymous a.ts:41)', line: 51 });
-    expect(positions.frameOf({ ...FUNCTION, functionName: 'on.#logger.warn' }).functionName).toBe('(anonymous a.ts:41)');
+    expect(positions.frameOf({ ...FUNCTION, functionName: 'on.#logger.warn' }).functionName).toBe(
+      '(anonymous a.ts:41)',
+    );
     const minified = { ...anonymous, url: '/b.min.js', columnNumber: 900 };
     expect(positions.frameOf(minified).functionName).toBe('(anonymous b.min.js:5:901)');
   });

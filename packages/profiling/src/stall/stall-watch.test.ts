@@ -47,7 +47,9 @@ describe('StallWatch', () => {
       expect(profile.samples.find(stalled)?.labels).toEqual({ thread: 'main' });
     });
     const text = Buffer.from((await profiler.lookup('block', { debug: 1 })).bytes).toString();
-    expect(text).toMatch(/^--- contention:\ncycles\/second=1000000000\n# event loop stalls of at least 40 ms.*\n\d+ \d+ @ 0x/);
+    expect(text).toMatch(
+      /^--- contention:\ncycles\/second=1000000000\n# event loop stalls of at least 40 ms.*\n\d+ \d+ @ 0x/,
+    );
     expect(text).toContain('stallOnPurpose+0x0');
   });
 

@@ -35,7 +35,9 @@ function setUp(isAclEnabled = true) {
     region: 'global',
     isAclEnabled,
     nodeKey: (id) => (id.startsWith('n') ? nodeKeyOf(new Secret(proofOf(id).secretId)) : undefined),
-    sessions: { onDidChange: (listener: typeof notify) => (notify = listener) } as unknown as StalledAgentsDeps['sessions'],
+    sessions: {
+      onDidChange: (listener: typeof notify) => (notify = listener),
+    } as unknown as StalledAgentsDeps['sessions'],
     membership: { members: () => [MEMBER] },
     peers: { alive: () => [] },
     clock,
@@ -118,7 +120,9 @@ describe('requests', () => {
   test('another route never gets the stack, and a read waits four seconds for the end of the stall', async () => {
     const { clock, report, send } = setUp();
     report();
-    const [lucky, ...reads] = ['/v1/metrics', '/v1/metrics?x=/v1/agent/pprof/block', '/v1/agent/pprof/blocks'].map((url) => send(url));
+    const [lucky, ...reads] = ['/v1/metrics', '/v1/metrics?x=/v1/agent/pprof/block', '/v1/agent/pprof/blocks'].map(
+      (url) => send(url),
+    );
     await expect(send('/v1/agent/pprof/block', TO_NODE, 'PUT').reply).rejects.toMatchObject(STALLED);
     await clock.advance(3_000);
     report({ stalledMs: 6_000 });

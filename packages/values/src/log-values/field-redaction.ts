@@ -3,7 +3,15 @@ import { REDACTED } from '../secret/secret.js';
 import { inspect, types } from 'node:util';
 import type { KeyRules } from './key-rules.js';
 import { isError, peekMember, readMember, UNREADABLE } from './read-fields.js';
-import { isCredentialHeader, isOrdinaryKey, isSecretNumber, isSecretPair, namesSecret, PLACE, type Place } from './secret-keys.js';
+import {
+  isCredentialHeader,
+  isOrdinaryKey,
+  isSecretNumber,
+  isSecretPair,
+  namesSecret,
+  PLACE,
+  type Place,
+} from './secret-keys.js';
 import { redactText } from './secret-text.js';
 import { isRequestOptions, isSummarized, summarize } from './summary.js';
 import { TOO_DEEP, TOO_LARGE, ValueWalk } from './value-walk.js';
@@ -135,9 +143,7 @@ export class FieldRedaction {
       const rule = this.#rules.of(key);
       if (rule.isSummarized?.(value) === true) return this.#summary(value);
       const isSecret =
-        key === 'value'
-          ? isSecretPair((name) => peekMember(value, name))
-          : hasContent && CONTENT_KEYS.has(key);
+        key === 'value' ? isSecretPair((name) => peekMember(value, name)) : hasContent && CONTENT_KEYS.has(key);
       const shown =
         rule.isOrdinary && place === PLACE.plain
           ? this.#below(key, member, place)

@@ -77,7 +77,8 @@ export class Redactor {
     }
     const read = (key: string): unknown => values[keys.indexOf(key)];
     const paired = keys.includes('value') && isSecretPair(read) ? 'value' : undefined;
-    for (const at of telling) values[at] = this.#run(keys[at], values[at], keys[at] === paired ? PLACE.secret : PLACE.plain);
+    for (const at of telling)
+      values[at] = this.#run(keys[at], values[at], keys[at] === paired ? PLACE.secret : PLACE.plain);
     return true;
   }
 
@@ -121,7 +122,8 @@ export class Redactor {
   #run(key: string | undefined, value: unknown, place: Place): unknown {
     // Text needs no walk, unless a path of the option `redact` may lead to it.
     const rule = typeof value === 'string' && place === PLACE.plain ? this.#rules.of(key ?? '') : undefined;
-    if (rule?.mayEndPath === false) return redactText(value as string, rule.secretFrom === place ? PLACE.secret : place);
+    if (rule?.mayEndPath === false)
+      return redactText(value as string, rule.secretFrom === place ? PLACE.secret : place);
     const redaction = new FieldRedaction(this.#rules, this.#isInspected);
     const shown = redaction.run(key, value, place);
     if (redaction.hasError) this.#errors += 1;

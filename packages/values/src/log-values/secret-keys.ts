@@ -44,7 +44,8 @@ export const namesSecret = (name: unknown): boolean =>
   typeof name === 'string' && /^[\w.-]{1,64}$/.test(name) && secretFrom(name) === PLACE.plain;
 
 /** Whether the member `value` of an object is secret, because its `name` or `key` says so. */
-export const isSecretPair = (read: (key: string) => unknown): boolean => namesSecret(read('name')) || namesSecret(read('key'));
+export const isSecretPair = (read: (key: string) => unknown): boolean =>
+  namesSecret(read('name')) || namesSecret(read('key'));
 
 export const isSecretNumber = (key: string, value: unknown): boolean =>
   (typeof value === 'number' || typeof value === 'bigint') && NUMERIC_SECRET.test(key);

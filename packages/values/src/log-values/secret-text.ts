@@ -18,7 +18,8 @@ const MAX_USER_LENGTH = 19;
 const MIN_URL_LENGTH = 6;
 
 /** Whether a text may have a URL with a user or a secret parameter. That includes the path and query of a request. */
-export const mayHaveUrl = (text: string): boolean => text.length >= MIN_URL_LENGTH && (text.includes('://') || text.includes('?')) && TELLING.test(text);
+export const mayHaveUrl = (text: string): boolean =>
+  text.length >= MIN_URL_LENGTH && (text.includes('://') || text.includes('?')) && TELLING.test(text);
 
 /** Redacts the passwords of URLs. Outside of plain data, also cuts the text off at the value of a secret name. */
 export function redactText(text: string, place: Place): string {

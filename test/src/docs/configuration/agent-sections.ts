@@ -221,7 +221,8 @@ export const AGENT_SECTIONS: readonly Section[] = [
       max_duration: 'Longest capture that a request may ask for.',
       history: ['Samples the CPU continuously, and keeps this much in memory; at most `"1h"`.', 'off'],
       history_interval: 'Interval between those samples.',
-      stall_threshold: 'Records a [stall](../operating/stalls.md) when the event loop is blocked for this long; at least `"20ms"`. `"0s"` records none.',
+      stall_threshold:
+        'Records a [stall](../operating/stalls.md) when the event loop is blocked for this long; at least `"20ms"`. `"0s"` records none.',
     },
   },
   {
