@@ -41,7 +41,12 @@ export async function run(): Promise<string> {
   const subjects: readonly Subject[] = [{}, { checkout }, { config: 'profiling { stall_threshold = "0s" }' }];
   // Idle agents hardly disturb each other, so all rounds rest together.
   const rounds = Array.from({ length: ROUNDS }, () => subjects.map(createRegion));
-  const usages = await measure(rounds).finally(() => Promise.all(rounds.flat().map((cluster) => cluster.stop())));
+  let usages: Usage[][];
+  try {
+    usages = await measure(rounds);
+  } finally {
+    await Promise.all(rounds.flat().map((cluster) => cluster.stop()));
+  }
   const rows = ROWS.map(({ key, name, unit, most }) => {
     const values = usages.map((round) => round.map((usage) => usage[key]));
     const meanOf = (subject: number): string =>

@@ -28,9 +28,9 @@ export async function bundleWorker(main: string, directory: string): Promise<voi
   if (![main, directory].every((path) => typeof path === 'string' && path !== ''))
     throw new TypeError('bundleWorker needs two paths: that of the main module, and that of the output directory');
   const { build } = await import('esbuild');
-  const provided = JSON.parse(
-    await readFile(join(STOCK_DIRECTORY, 'provided/modules.json'), 'utf8'),
-  ) as ProvidedModules;
+  const list = await readFile(join(STOCK_DIRECTORY, 'provided/modules.json'), 'utf8');
+  // oxlint-disable-next-line steppe/json-cast -- the build of this package has written the file
+  const provided = JSON.parse(list) as ProvidedModules;
   await build({
     entryPoints: [main],
     outfile: join(directory, 'main.mjs'),

@@ -203,12 +203,12 @@ describe.each([
   test('many addresses are dialled a few at a time, also by several joins, and the error stays short', async () => {
     const member = await start();
     const open = { now: 0, most: 0 };
-    const dial = jest.spyOn(NetTransport.prototype, 'dial').mockImplementation((_to, _options, { onError }) => {
+    const dial = jest.spyOn(NetTransport.prototype, 'dial').mockImplementation((_to, _options, events) => {
       open.now += 1;
       open.most = Math.max(open.most, open.now);
       setImmediate(() => {
         open.now -= 1;
-        onError(new Error('refused'));
+        events.onError(new Error('refused'));
       });
       return () => undefined;
     });

@@ -121,6 +121,16 @@ describe.each([
     expect(lost.reduce((sum, count) => sum + count, reader.text.match(/"@seq"/g)?.length ?? 0)).toBe(20_001);
   });
 
+  test.each(['text', 'ndjson', 'events'])(
+    'a reader of %s gets the records from just before the close',
+    async (format) => {
+      const response = await fetch(`${url}?format=${format}`);
+      for (let n = 0; n < 600; n += 1) log.logger.info('last words', { n });
+      await log.close();
+      expect((await response.text()).match(/last words/g)).toHaveLength(600);
+    },
+  );
+
   test('close ends the streams, also that of a stalled reader, and refuses new ones', async () => {
     const [idle] = [await open('level=error'), await open('format=ndjson')];
     idle.read();

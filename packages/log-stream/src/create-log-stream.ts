@@ -55,10 +55,12 @@ export interface LogStream {
   readonly history: LogHistory | undefined;
   /** Creates a handler that streams the log. It shows every record, so it must be protected. */
   handler<Request extends IncomingMessage>(options?: HttpHandlerOptions<Request>): HttpHandler<Request>;
-  /** Ends all streams, answers later requests with 503, and closes the history. The logger still writes to the output. */
+  /** Ends all streams after their last records, answers later requests with 503, and closes the history. The logger still writes to the output. */
   close(): Promise<void>;
 }
 
+/** The time in which the readers of a closing log can take their last records. */
+const FLUSH_MS = 1_000;
 const HISTORY_BYTES = 4 * 1024 * 1024;
 
 /**
@@ -107,9 +109,12 @@ export function completeLogStream(hub: LogHub, options: LogStreamOptions): LogSt
   }
   const logger = hub.logger(name);
   const streams = new Operations();
+  const ending = new AbortController();
+  const feeds = { hub, clock, history, ending: ending.signal };
   let closed: Promise<void> | undefined;
   const close = async (): Promise<void> => {
-    await streams.close(new HttpRefusal(503, 'the log stream is closed'));
+    ending.abort();
+    await streams.close(new HttpRefusal(503, 'the log stream is closed'), FLUSH_MS);
     await history?.close?.();
   };
   return {
@@ -119,8 +124,7 @@ export function completeLogStream(hub: LogHub, options: LogStreamOptions): LogSt
     handler: (handlerOptions = {}) =>
       createHttpHandler(handlerOptions, {
         logger: logger.named('log-stream'),
-        serve: (exchange) =>
-          streams.run(exchange.signal, (signal) => serveLog({ ...exchange, signal }, { hub, clock, history })),
+        serve: (exchange) => streams.run(exchange.signal, (signal) => serveLog({ ...exchange, signal }, feeds)),
       }),
     close: () => {
       // The timers of temporary levels would keep the process alive.

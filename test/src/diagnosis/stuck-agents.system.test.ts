@@ -20,7 +20,7 @@ const GUILTY = /awaitFile\S*\s\S*stuck\.mjs:5\b/;
 const STALLED = { status: 503, text: expect.stringContaining('Agent is stalled') };
 const GLOBAL = 'region = "global" enable_debug = false';
 
-const block = ({ program }: BuiltAgent): void => void program.kill('SIGWINCH');
+const block = ({ program }: BuiltAgent): void => program.kill('SIGWINCH');
 const free = ({ dataDir }: BuiltAgent): void => writeFileSync(`${dataDir}.free`, '');
 const warnings = async (agent: BuiltAgent): Promise<string> =>
   (await agent.request('/v1/agent/monitor?log_level=warn&since=1h&follow=false&plain=true')).text;

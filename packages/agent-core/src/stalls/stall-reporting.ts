@@ -77,7 +77,12 @@ export class StallReporting implements Startable {
     if (isDeepStrictEqual(data, this.#given)) return;
     this.#given = data;
     // A thread would receive buffers as plain arrays of bytes.
-    const tls = data.tls && { ...data.tls, ca: `${data.tls.ca}`, cert: `${data.tls.cert}`, key: `${data.tls.key}` };
+    const tls = data.tls && {
+      ...data.tls,
+      ca: String(data.tls.ca),
+      cert: String(data.tls.cert),
+      key: String(data.tls.key),
+    };
     watch.reportWith(program, { ...data, tls });
   }
 }

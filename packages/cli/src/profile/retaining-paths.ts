@@ -40,7 +40,7 @@ export function retainingPaths(graph: HeapGraph): RetainingPath[] {
   const least = LEAST_SHARE * steps.reduce((sum, { bytes }) => sum + bytes, 0);
   const paths: RetainingPath[] = [];
   // Children come after their parents.
-  for (const step of steps.reverse()) {
+  for (const step of steps.toReversed()) {
     const { bytes, count, parent, firstNode } = step;
     if (parent === undefined) continue;
     if (bytes < least) parent.bytes += bytes;

@@ -38,9 +38,9 @@ export async function readRegionFacts(
 ): Promise<Omit<RegionFacts, 'jobs' | 'ownNodes'>> {
   const unreadable = new Set<string>();
   const ifReadable = async <T>(kind: string, reply: Promise<T>): Promise<T | undefined> => {
-    const allowed = await unlessDenied(Promise.all([unlessMissing(reply)]));
+    const allowed = await unlessDenied(unlessMissing(reply).then((value) => ({ value })));
     if (allowed === undefined) unreadable.add(kind);
-    return allowed?.[0];
+    return allowed?.value;
   };
   const stubs = await ifReadable('nodes', client.get('/v1/nodes', {}, options));
   const ids = (stubs ?? []).flatMap(({ ID, Status }) => (Status === 'down' ? [] : ID));

@@ -144,7 +144,10 @@ async function readOwnRegion(agents: readonly AgentCheck[], context: Context): P
     const source = { flags, io: { environment: io.environment } };
     if (flags.force === true || connectionOf(source).token === '') return undefined;
     return checkJobs(createCommandClient(source), [], signal);
-  }).catch((error: unknown) => void io.writeOut(`The jobs were not checked: ${errorMessage(error)}\n`));
+  }).catch((error: unknown) => {
+    io.writeOut(`The jobs were not checked: ${errorMessage(error)}\n`);
+    return undefined;
+  });
   // The connection may be that of another cluster.
   const names = new Set(agents.map(({ loaded }) => loaded?.config.name));
   return region?.versions.some(({ name }) => names.has(name)) === true ? region : undefined;

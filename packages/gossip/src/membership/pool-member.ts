@@ -187,7 +187,7 @@ export class PoolMemberImpl implements PoolMember {
     const { rejoinSeeds, resolver } = this.options;
     const lag = new LoopLag({ clock: deps.clock, onLag: (ms) => serf.noteLoopLag(ms) });
     lag.start();
-    void serf.stopped.then(() => {
+    void serf.stopped.finally(() => {
       this.#isRunning = false;
       lag.stop();
     });

@@ -3,7 +3,10 @@ import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 import { gossipError, type GossipError } from '../errors.js';
 import { parseJoinAddress } from './join-hosts.js';
-import type { PoolMemberImpl } from './pool-member.js';
+
+interface Joiner {
+  join(hosts: readonly string[], options: { readonly signal: AbortSignal }): Promise<void>;
+}
 
 interface SeedWait {
   /** 0 makes one attempt. */
@@ -17,7 +20,7 @@ interface SeedWait {
 const BACKOFF = { baseMs: 100, maxMs: 2_000 };
 
 /** Repeats a join until a seed answers. @throws GOSSIP_JOIN_FAILED, GOSSIP_NAME_TAKEN, or the reason of a signal */
-export async function waitForSeed(member: PoolMemberImpl, seeds: readonly string[], wait: SeedWait): Promise<void> {
+export async function waitForSeed(member: Joiner, seeds: readonly string[], wait: SeedWait): Promise<void> {
   const { waitMs, clock, random, logger } = wait;
   // Waiting does not cure a malformed address.
   const canWait = waitMs > 0 && seeds.some((seed) => typeof parseJoinAddress(seed, 1) !== 'string');

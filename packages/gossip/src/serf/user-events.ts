@@ -3,8 +3,14 @@ import { gossipError } from '../errors.js';
 import type { BroadcastOutcome } from '../memberlist/broadcast-queue.js';
 import { GOSSIP_METRICS } from '../metrics.js';
 import { encodeSerfMessage } from '../wire/serf-codec.js';
-import { FOREIGN_RUN, UNKNOWN_RUN } from '../wire/serf-message.js';
-import type { EventFingerprint, EventSlot, LamportTime, UserEventMessage } from '../wire/serf-message.js';
+import {
+  FOREIGN_RUN,
+  UNKNOWN_RUN,
+  type EventFingerprint,
+  type EventSlot,
+  type LamportTime,
+  type UserEventMessage,
+} from '../wire/serf-message.js';
 import { EventLedger, hashOfEvent, matchRun } from './event-ledger.js';
 import type { LamportClock } from './lamport-clock.js';
 import { LamportWindow } from './lamport-window.js';

@@ -3,20 +3,20 @@ import { isIpBytes } from './ip-bytes.js';
 import { MsgpackReader } from './msgpack-reader.js';
 import { MsgpackWriter } from './msgpack-writer.js';
 import { FLAG_ACK, readQuery, writeQuery } from './query-codec.js';
-import { UNKNOWN_RUN } from './serf-message.js';
-import type {
-  ConflictMember,
-  CoordinateBlock,
-  EventSlot,
-  JoinIntent,
-  KeyResponse,
-  LeaveIntent,
-  QueryResponseMessage,
-  RelayMessage,
-  ReplayedEvent,
-  SerfMessage,
-  SerfPushPull,
-  UserEventMessage,
+import {
+  UNKNOWN_RUN,
+  type ConflictMember,
+  type CoordinateBlock,
+  type EventSlot,
+  type JoinIntent,
+  type KeyResponse,
+  type LeaveIntent,
+  type QueryResponseMessage,
+  type RelayMessage,
+  type ReplayedEvent,
+  type SerfMessage,
+  type SerfPushPull,
+  type UserEventMessage,
 } from './serf-message.js';
 import { internName } from './intern.js';
 import { fieldName, readList, StructReader, type Draft } from './struct.js';

@@ -80,6 +80,7 @@ function separate(record: LogFields, argument: unknown): { message: unknown; lab
   }
   if ('label' in displaced) label = undefined;
   const appended = readMember(argument, 'message');
+  // oxlint-disable-next-line steppe/error-code -- winston appends the argument's message to that of the call
   if (typeof message === 'string' && typeof appended === 'string' && message.endsWith(` ${appended}`)) {
     message = message.slice(0, -appended.length - 1);
     displaced['message'] = appended;

@@ -1,5 +1,5 @@
 import { TimeSlicer, type Clock, type LogLevel } from '@steppe/runtime';
-import { WakeableSleep } from '@steppe/runtime/internal';
+import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
 import { FormattedRecord } from '../hub/formatted-record.js';
 import type { LogHub } from '../hub/log-hub.js';
 import type { LineStyle } from '../hub/published-record.js';
@@ -38,6 +38,8 @@ export interface FeedDeps {
   readonly clock: Clock;
   /** `undefined` if no records are kept; the past is then one gap. */
   readonly history: LogHistory | undefined;
+  /** Once this has aborted, a feed ends as soon as it has no record left to deliver. */
+  readonly ending?: AbortSignal;
 }
 
 /** Maximum number of items per batch. */
@@ -84,8 +86,8 @@ export class LogFeed {
    * once.
    */
   async *read({ signal }: { readonly signal: AbortSignal }): AsyncGenerator<readonly FeedItem[]> {
-    const onAbort = (): void => this.close();
-    signal.addEventListener('abort', onAbort, { once: true });
+    const { ending } = this.#deps;
+    const subscriptions = [onAbort(signal, () => this.close()), onAbort(ending, () => this.#pause.wake())];
     try {
       const from = await this.#findFirstSequence(signal);
       if (from < this.#live) yield* this.#readRange({ from, to: this.#live - 1 }, signal);
@@ -94,6 +96,7 @@ export class LogFeed {
         let item = this.#queue.take();
         while (item?.kind === 'line' && lines.push(item) < BATCH) item = this.#queue.take();
         if (lines.length > 0) yield lines;
+        else if (item === undefined && ending?.aborted === true) return;
         else if (item === undefined) await this.#pause.wait();
         if (item?.kind !== 'gap') continue;
         // The history may still have the records that exceeded the buffer.
@@ -101,7 +104,7 @@ export class LogFeed {
         else yield* this.#readRange(item, signal);
       }
     } finally {
-      signal.removeEventListener('abort', onAbort);
+      for (const unsubscribe of subscriptions) unsubscribe();
       this.close();
     }
   }

@@ -21,11 +21,13 @@ export function escapeJson(text: string): string {
 
 function skipPlain(text: string, from: number): number {
   const { length } = text;
-  for (let at = from; length - from < SHORT; at += 1) {
-    if (at === length) return at;
-    const code = text.charCodeAt(at);
-    if (code >= 128) break;
-    if (IS_PLAIN[code] === 0) return at;
+  if (length - from < SHORT) {
+    for (let at = from; ; at += 1) {
+      if (at === length) return at;
+      const code = text.charCodeAt(at);
+      if (code >= 128) break;
+      if (IS_PLAIN[code] === 0) return at;
+    }
   }
   PLAIN.lastIndex = from;
   PLAIN.test(text);

@@ -75,14 +75,12 @@ export class KeyList {
   #collect(isWhole: boolean): readonly string[] {
     const keys: string[] = [];
     // oxlint-disable-next-line typescript/no-this-alias -- a recursion could exhaust the stack
-    for (
-      let list: KeyList = this;
-      list.#parent !== undefined && (isWhole || list.#key !== undefined);
-      list = list.#parent
-    )
+    for (let list: KeyList = this; list.#parent !== undefined; list = list.#parent) {
       if (list.#key !== undefined) keys.push(list.#key);
+      else if (!isWhole) break;
+    }
     this.#count(keys.length * MEMBER_SIZE);
-    return keys.reverse();
+    return keys.toReversed();
   }
 
   /** A logger keeps its list, so it is not enough to forget the root. */

@@ -35,7 +35,7 @@ export function textField(name: string, value: unknown): string {
 }
 
 /** Whether the text of a value is a list, which is never quoted as a whole. */
-export function isList(value: unknown): boolean {
+function isList(value: unknown): boolean {
   try {
     return Array.isArray(value) || value instanceof Uint8Array || (value instanceof RenderedValue && value.isList);
   } catch {

@@ -31,8 +31,8 @@ export async function serveLog(exchange: HttpExchange, deps: FeedDeps): Promise<
     { write: (bytes) => response.write(bytes), onDrain: (callback) => void response.once('drain', callback) },
     { signal },
   );
-  // A stalled reader would never receive the end.
-  if (signal.aborted && response.writableNeedDrain) response.destroy();
+  // A reader that has missed records must not see a regular end.
+  if (signal.aborted) response.destroy();
   else response.end();
 }
 

@@ -95,7 +95,7 @@ export class RecordQueueImpl implements RecordQueue {
   }
 
   take(): FeedItem | undefined {
-    if (this.#older.length === 0) [this.#older, this.#newer] = [this.#newer.reverse(), this.#older];
+    if (this.#older.length === 0 && this.#newer.length > 0) [this.#older, this.#newer] = [this.#newer.toReversed(), []];
     const item = this.#older.pop();
     if (item?.kind !== 'line') return item;
     this.lines -= 1;

@@ -1,7 +1,14 @@
 import { Clock, many, namedLogger, optional, provide, Startable, token } from '@steppe/runtime/di';
 import { ContainerModule, type ServiceIdentifier } from 'inversify';
-import { BUILT_IN_PROFILES, createSupply, RECIPES, startMonitors } from '../profiler/profiler-parts.js';
-import type { Bindings, Parts, Supply } from '../profiler/profiler-parts.js';
+import {
+  BUILT_IN_PROFILES,
+  createSupply,
+  RECIPES,
+  startMonitors,
+  type Bindings,
+  type Parts,
+  type Supply,
+} from '../profiler/profiler-parts.js';
 import * as tokens from './tokens.js';
 
 /** The token from which the other parts get a part, and the token of the built-in part if a program can wrap it. */

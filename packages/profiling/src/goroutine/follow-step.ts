@@ -26,7 +26,7 @@ let stopHook: (() => void) | undefined;
  */
 export const trackStep = <T>(name: string, step: () => T | Promise<T>): Promise<T> =>
   // The result of `followStep` counts as handled, and a derived promise does not.
-  followStep(name, step, true).result.then();
+  followStep(name, step, true).result.then((value) => value);
 
 /**
  * Calls a step that may never end. Nothing refers to a promise that never settles, so its place cannot be found later:
@@ -68,7 +68,7 @@ class Trail {
 
   /** The newest wait that the step depends on. Work that the step has only started lacks its frame. */
   get calls(): readonly StackCall[] {
-    for (const [promise, stack] of [...this.#waits].reverse()) {
+    for (const [promise, stack] of [...this.#waits].toReversed()) {
       // No hook reports that a promise has settled once the step is no longer followed.
       if (!isPending(promise)) continue;
       const { calls } = stack;

@@ -1,4 +1,5 @@
 import { CallStack, type StackCall } from '@steppe/runtime/internal';
+import { LRUCache } from '@steppe/values/internal';
 
 /** What a sampled resource is, and how to tell its state. */
 export interface ResourceKind<T = never> {
@@ -47,7 +48,7 @@ interface Group {
 export class ResourceSampler {
   readonly #groups = new Map<number, Group>();
   readonly #samples = new Set<ResourceSample>();
-  readonly #stacks = new Map<string, readonly StackCall[]>();
+  readonly #stacks = new LRUCache<string, readonly StackCall[]>({ max: MAX_SHARED_STACKS });
   #cursor = this.#samples.values();
 
   /** Oldest first. Some belong to resources that have been closed. */
@@ -80,7 +81,6 @@ export class ResourceSampler {
     const key = calls.map(({ url, lineNumber, columnNumber }) => `${url}:${lineNumber}:${columnNumber}`).join();
     const known = this.#stacks.get(key);
     if (known !== undefined) return known;
-    if (this.#stacks.size >= MAX_SHARED_STACKS) this.#stacks.clear();
     this.#stacks.set(key, calls);
     return calls;
   }

@@ -53,7 +53,7 @@ describe('heap profile', () => {
 
   test('counts objects instead of samples, and has a row for buffers', async () => {
     const { profiler } = await started();
-    const kept = { objects: new Array<object>(1_000_000).fill(Math), buffer: Buffer.alloc(50_000_000) };
+    const kept = { objects: Array.from({ length: 1_000_000 }, (): object => Math), buffer: Buffer.alloc(50_000_000) };
     (function keepObjects(): void {
       for (let i = 0; i < kept.objects.length; i += 1) kept.objects[i] = { i, twice: 2 * i };
     })();

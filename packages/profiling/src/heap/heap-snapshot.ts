@@ -100,15 +100,15 @@ export class HeapSnapshots {
   }
 
   async #requireRoom({ memoryBytes, fileBytes }: HeapSnapshotCost, directory: string): Promise<void> {
-    const require = (what: string, needed: number, free: number, remedy: string): void => {
+    const requireFree = (what: string, needed: number, free: number, remedy: string): void => {
       if (needed <= free) return;
       const reason = `it may take ${formatBytes(needed)} of ${what}, and ${formatBytes(free)} are free`;
       throw profilingError({ code: 'HEAP_SNAPSHOT_REFUSED' }, `heap snapshot refused: ${reason}; ${remedy}`);
     };
     const { type, bavail, bsize } = await statfs(directory);
     const remedy = 'raise the limit of the process or free memory, take it earlier in a leak, or use the heap profile';
-    require('memory', memoryBytes + (type === TMPFS ? fileBytes : 0), await this.#deps.freeMemory(), remedy);
-    require(`space in ${directory}`, fileBytes, bavail * bsize, 'free some space there');
+    requireFree('memory', memoryBytes + (type === TMPFS ? fileBytes : 0), await this.#deps.freeMemory(), remedy);
+    requireFree(`space in ${directory}`, fileBytes, bavail * bsize, 'free some space there');
   }
 }
 
@@ -132,10 +132,12 @@ async function throughUnnamedFile(directory: string, fill: (path: string) => Pro
     const descriptor = `/proc/self/fd/${file.fd}`;
     const hasDescriptor = existsSync(descriptor);
     if (hasDescriptor) await rm(path);
-    await fill(hasDescriptor ? descriptor : path).finally(() => rm(path, { force: true }));
+    await fill(hasDescriptor ? descriptor : path);
     return file.createReadStream({ start: 0 });
   } catch (error) {
     await file.close();
     throw error;
+  } finally {
+    await rm(path, { force: true });
   }
 }

@@ -1,12 +1,21 @@
-import type { Startable } from '@steppe/runtime';
+import type { Logger, Startable } from '@steppe/runtime';
 import { createHttpHandler, Operations } from '@steppe/runtime/internal';
 import { checkOptions } from '@steppe/values/internal';
 import { profilingError } from '../errors.js';
+import type { TaskRegistry } from '../goroutine/task-registry.js';
+import type { HeapSampler } from '../heap/heap-sampler.js';
 import { HeapSnapshots } from '../heap/heap-snapshot.js';
 import { serveProfile } from '../http/serve-profile.js';
-import { MAX_SECONDS, ProfilerImpl } from './profiler-impl.js';
-import type { Supply } from './profiler-parts.js';
+import { MAX_SECONDS, ProfilerImpl, type ProfilerDeps } from './profiler-impl.js';
+import type { ProfilerOptions } from './profiler-options.js';
 import type { Profiler } from './profiler.js';
+
+interface Supply extends Required<ProfilerDeps> {
+  readonly options: ProfilerOptions;
+  readonly logger: Logger;
+  readonly tasks: TaskRegistry;
+  readonly sampler: HeapSampler;
+}
 
 /**
  * Creates the object that programs hold. Its members do not use `this`, so a wrapper can copy them.

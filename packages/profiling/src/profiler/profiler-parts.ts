@@ -27,7 +27,7 @@ export interface Parts extends Readonly<Record<(typeof BUILT_IN_PROFILES)[number
 }
 
 /** What a program or its container gives to a profiler. */
-export interface Surroundings {
+interface Surroundings {
   readonly options: ProfilerOptions;
   readonly clock: Clock;
   /** The clock of continuous work. By default, its timers do not keep the process alive. */

@@ -6,15 +6,16 @@ import { setImmediate, setTimeout as sleep } from 'node:timers/promises';
 import { inspect, promisify } from 'node:util';
 import { createProfiler, trackOrigins, trackStep } from '../index.js';
 
+const print = (line: string): void => void process.stdout.write(`${line}\n`);
 const isTracked = process.argv.length > 2;
 const globals = Object.keys(globalThis);
 const { stackTraceLimit } = Error;
 const formatter = (): string => 'our own format';
 Error.prepareStackTrace = formatter;
 if (isTracked) trackOrigins();
-process.on('warning', ({ message }) => console.log('warning', message));
+process.on('warning', ({ message }) => print(`warning ${message}`));
 
-const show = (...values: unknown[]): void => console.log(inspect(values, { depth: 3 }));
+const show = (...values: unknown[]): void => print(inspect(values, { depth: 3 }));
 const fieldsOf = (object: object): unknown[] =>
   Reflect.ownKeys(object).map((key) => [key, { ...Reflect.getOwnPropertyDescriptor(object, key), value: 0 }]);
 const listenersOf = (emitter: EventEmitter): unknown[] =>
@@ -72,7 +73,7 @@ async function useSteps(): Promise<void> {
   show(await once(process, 'unhandledRejection').then(([error]) => (error as Error).message));
 }
 
-const stillOpen = watch('creator of an open timer', { create: () => setInterval(useSteps, 1e6) }).create();
+const stillOpen = watch('creator of an open timer', { create: () => setInterval(show, 1e6) }).create();
 await useTimers();
 await useSockets();
 await useSteps();
@@ -85,5 +86,5 @@ for (let round = 0; round < 5; round += 1) {
   globalThis.gc?.();
 }
 const retained = [...watched].filter(([, reference]) => reference.deref() !== undefined);
-console.log('retained:', retained.map(([name]) => name).join(', ') || 'none');
+print(`retained: ${retained.map(([name]) => name).join(', ') || 'none'}`);
 clearInterval(stillOpen);

@@ -70,7 +70,11 @@ export function withDefault<T>(serviceIdentifier: ServiceIdentifier<T>, create: 
 
 /** Injects the child of the root logger with this name. It is silent if no `Logger` is bound. */
 export function namedLogger(name: string): Injection<LoggerType> {
-  return { serviceIdentifier: Logger, optional: true, map: (root: LoggerType = silentLogger) => root.named(name) };
+  return {
+    serviceIdentifier: Logger,
+    optional: true,
+    map: (root: LoggerType | undefined) => (root ?? silentLogger).named(name),
+  };
 }
 
 const identity = <T>(value: T): T => value;

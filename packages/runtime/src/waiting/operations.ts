@@ -1,3 +1,4 @@
+import { SystemClock } from '../clock/system-clock.js';
 import { AbortScope } from './abort-scope.js';
 
 /** The running operations of a service, which end when it closes. */
@@ -23,10 +24,16 @@ export class Operations {
     }
   }
 
-  /** Aborts all operations and refuses new ones. Resolves when they have ended. */
-  async close(reason: Error): Promise<void> {
+  /**
+   * Refuses new operations, and aborts the running ones. Resolves when they have ended.
+   * @param graceMs - the real time in which they may end by themselves
+   */
+  async close(reason: Error, graceMs = 0): Promise<void> {
     this.#closedWith ??= reason;
-    for (const scope of this.#running.keys()) scope.abort(reason);
+    const abort = (): void => this.#running.forEach((_, scope) => scope.abort(reason));
+    const deadline = graceMs > 0 ? new SystemClock().setTimer(graceMs, abort) : undefined;
+    if (deadline === undefined) abort();
     await Promise.allSettled(this.#running.values());
+    deadline?.cancel();
   }
 }
