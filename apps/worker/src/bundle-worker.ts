@@ -2,7 +2,7 @@
  * Builds a worker program of your own. Needs `esbuild`.
  * @packageDocumentation
  */
-import type { Plugin } from 'esbuild';
+import { build, type Plugin } from 'esbuild';
 import { cp, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -27,7 +27,6 @@ type ProvidedModules = Readonly<Record<string, { readonly file: string; readonly
 export async function bundleWorker(main: string, directory: string): Promise<void> {
   if (![main, directory].every((path) => typeof path === 'string' && path !== ''))
     throw new TypeError('bundleWorker needs two paths: that of the main module, and that of the output directory');
-  const { build } = await import('esbuild');
   const list = await readFile(join(STOCK_DIRECTORY, 'provided/modules.json'), 'utf8');
   // oxlint-disable-next-line steppe/json-cast -- the build of this package has written the file
   const provided = JSON.parse(list) as ProvidedModules;

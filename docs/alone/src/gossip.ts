@@ -1,7 +1,7 @@
 import { createMember } from '@steppe/gossip';
 import { randomBytes } from 'node:crypto';
 
-const options = { encryptKey: randomBytes(32).toString('base64'), ignoreOldEvents: true };
+const options = { encryptKey: randomBytes(32).toString('base64') };
 const alder = await createMember({ ...options, name: 'alder', tags: { role: 'cache' } });
 const birch = await createMember({ ...options, name: 'birch', join: [alder.address] });
 

@@ -69,6 +69,7 @@ export async function rpcSamples({
     'Node.GetDrain': proof,
     'Node.Rejoin': proof,
     'Node.AnnounceRestart': drained.proof,
+    'Agent.ReportStall': { node: proof, stalledMs: 0, stack: [], isDebugEnabled: false },
     'Node.GetRestartLosses': { ...proof, sinceIndex: 1 },
     'Node.ReportUsage': {
       ...proof,

@@ -72,7 +72,7 @@ test('every contribution point has a row', () => {
     ),
   );
   const points = Array.from(
-    sources.join('').matchAll(/\b(?:many|getAll(?:Async)?)\(([A-Z]\w+)\)/g),
+    sources.join('').matchAll(/\b(?:many|getAll(?:Async)?)\((?:tokens\.)?([A-Z]\w+)\)/g),
     ([, name]) => name,
   );
   // Agents ignore commands: own-commands.test.ts of the command line has their table. Extensions cannot import the probes.

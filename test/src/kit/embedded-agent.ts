@@ -39,11 +39,9 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   let logger = silentLogger;
   let metrics: MetricsReader | undefined;
   let store: StateStore | undefined;
-  const time = new ContainerModule(({ rebind }) => {
+  const replacements = new ContainerModule(({ rebind }) => {
     if (clock !== undefined) rebind(Clock).toConstantValue(clock);
-  });
-  // A real snapshot would be one of Jest's heap, and tests that call every route would take minutes.
-  const snapshots = new ContainerModule(({ rebind }) => {
+    // A real snapshot would be one of Jest's heap, and tests that call every route would take minutes.
     const heapSnapshot = async () => Readable.from([Buffer.from('{"snapshot":{}}')]);
     rebind(Profiler)
       .toDynamicValue((context) => ({ ...context.get(DefaultProfiler), heapSnapshot }))
@@ -64,7 +62,7 @@ export async function startEmbeddedAgent(options: EmbeddingOptions): Promise<Emb
   const host: AgentHost = { ...node, writeLog: (line) => void log.push(line), ...machine };
   deferCleanup(killSupervisors);
   const create = app === 'server' ? createServerAgent : createWorkerAgent;
-  const agent = create({ config, host, modules: [time, snapshots, ...modules, spy] });
+  const agent = create({ config, host, modules: [replacements, ...modules, spy] });
   try {
     await agent.start();
   } catch (error) {

@@ -18,7 +18,7 @@ import {
   SchedulerSettings,
   WaitRepair,
 } from '@steppe/region/internal';
-import { RpcClient } from '@steppe/rpc/di';
+import { ReverseSessions, RpcClient } from '@steppe/rpc/di';
 import { noMetrics } from '@steppe/runtime';
 import { Clock, Logger, Metrics, Random } from '@steppe/runtime/di';
 import { DefaultWorkerPool, EvalSource, PlannerBackend, schedulerModule } from '@steppe/scheduler/di';
@@ -60,6 +60,7 @@ const SURROUNDINGS: readonly (readonly [ServiceIdentifier, object])[] = [
   [AgentHost, { cpuCount: WORKERS }],
   [Membership, { members: () => NO_MEMBERS }],
   [RpcClient, {}],
+  [ReverseSessions, { onDidChange: () => undefined }],
   [Metrics, noMetrics],
 ];
 

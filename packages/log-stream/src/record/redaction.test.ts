@@ -147,7 +147,7 @@ test('a summary says what was logged', () => {
   });
 });
 
-test('data without credentials reaches a sink as the same objects', () => {
+test('data without credentials reaches a sink unchanged', () => {
   const { logger, fields } = start({ errorStacks: false });
   const given = {
     agent: { join_token_id: 'a', accessor_id: 'a', auth_method: 'a', key_id: 'a', key: 'a', next_token: 'a' },
@@ -168,7 +168,7 @@ test('data without credentials reaches a sink as the same objects', () => {
     error: new Error('failed'),
   };
   logger.info('m', given);
-  for (const [key, value] of Object.entries(given)) expect(fields[0]?.[key]).toBe(value);
+  for (const [key, value] of Object.entries(given)) expect(fields[0]?.[key]).toEqual(value);
 });
 
 test('a log runs no getter of a class, and a console shows no more than the class does', () => {

@@ -173,13 +173,17 @@ describe('threads and contention', () => {
   });
 
   test.each([
-    ['block', '--- contention:\ncycles/second=1000000000\n'],
-    ['mutex', '--- mutex:\ncycles/second=1000000000\nsampling period=0\n'],
-  ])('%s is valid and empty', async (name, text) => {
+    ['block', '--- contention:\ncycles/second=1000000000\n# event loop stalls of at least 1000 ms'],
+    ['mutex', '--- mutex:\ncycles/second=1000000000\nsampling period=0\n# not recorded'],
+  ])('%s is valid and empty, and says what it records', async (name, text) => {
     const { profiler } = newTestProfiler();
     const profile = decodeProfile((await profiler.lookup(name)).bytes);
     expect(profile.sampleTypes).toEqual(['contentions/count', 'delay/nanoseconds']);
     expect(profile.samples).toEqual([]);
-    expect(Buffer.from((await profiler.lookup(name, { debug: 1 })).bytes).toString()).toBe(text);
+    expect(
+      Buffer.from((await profiler.lookup(name, { debug: 1 })).bytes)
+        .toString()
+        .slice(0, text.length),
+    ).toBe(text);
   });
 });

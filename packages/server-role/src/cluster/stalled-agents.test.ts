@@ -69,12 +69,16 @@ describe('reports', () => {
     expect(stalls.causeOfSilence('n1')).toEqual({ cause: "the node's agent has been stalled for 3s" });
   });
 
-  test('a stall ends with a last report, with a new connection, and when the reports cease', () => {
+  test('a stall ends with a last report, with a new connection, and when the reports cease', async () => {
     const { clock, stalls, report, connect } = setUp();
-    for (const end of [() => report({ stalledMs: 0 }), () => connect('n1'), () => clock.advance(3_500)]) {
+    for (const end of [
+      async () => report({ stalledMs: 0 }),
+      async () => connect('n1'),
+      async () => clock.advance(3_500),
+    ]) {
       report();
       expect(stalls.isStalled('n1')).toBe(true);
-      end();
+      await end();
       expect([stalls.isStalled('n1'), stalls.causeOfSilence('n1')]).toEqual([false, undefined]);
     }
   });

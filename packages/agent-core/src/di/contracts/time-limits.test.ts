@@ -126,7 +126,10 @@ test('slow calls of one method share a warning every ten minutes, until the agen
   calls.close();
   await clock.advance(HOUR_MS);
   expect(warn.mock.calls).toEqual(
-    ['15s', '10m15s'].map((waited) => ['still waiting for a contribution', { call: 'acme: start()', waited }]),
+    ['15s', '10m15s'].map((waited) => [
+      'still waiting for a contribution',
+      { call: 'acme: start()', waited, at: expect.stringMatching(/^never /) },
+    ]),
   );
   expect(outcomes.map(({ state }) => state)).toEqual(['pending', 'pending']);
 });
