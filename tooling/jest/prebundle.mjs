@@ -6,8 +6,8 @@ import { build } from 'esbuild';
 import { lmdbBinary } from '../../scripts/packaging/lmdb-binary.mjs';
 
 const OUT = resolve('.cache/prebundled');
-/** A test must have one copy of these, because their classes or their state cross packages. */
-const SHARED = ['@steppe/*', '@jest/globals', 'fast-check', 'inversify', 'reflect-metadata', 'valibot'];
+/** A test must have one copy of these, because their classes or their state cross packages. esbuild cannot be bundled. */
+const SHARED = ['@steppe/*', '@jest/globals', 'esbuild', 'fast-check', 'inversify', 'reflect-metadata', 'valibot'];
 
 /** Modules that look for files beside themselves still find them. */
 const sourceUrls = {

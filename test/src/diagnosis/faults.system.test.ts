@@ -77,7 +77,7 @@ test('a long synchronous call is in the log and in the block profile', async () 
 test('leaked timers are in the goroutine profile', async () => {
   await commit('timers');
   await eventually(async () => {
-    expect((await weightOf('goroutine', 'pollBackend', 'leakTimers')).guilty).toBeGreaterThan(1_500);
+    expect((await weightOf('goroutine', 'leakTimers')).guilty).toBeGreaterThan(1_500);
   });
 });
 
