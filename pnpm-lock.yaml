@@ -283,6 +283,9 @@ importers:
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../packages/gossip
+      '@steppe/ingress':
+        specifier: workspace:*
+        version: link:../packages/ingress
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../packages/log-stream
@@ -677,6 +680,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@steppe/ingress':
+        specifier: workspace:*
+        version: link:../ingress
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
@@ -792,6 +798,9 @@ importers:
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../log-stream
+      '@steppe/operations':
+        specifier: workspace:*
+        version: link:../operations
       '@steppe/profiling':
         specifier: workspace:*
         version: link:../profiling
@@ -819,9 +828,6 @@ importers:
       '@valibot/to-json-schema':
         specifier: 1.8.1
         version: 1.8.1(valibot@1.6.0(typescript@7.0.2))
-      age-encryption:
-        specifier: 0.3.1
-        version: 0.3.1
       jiti:
         specifier: 2.7.0
         version: 2.7.0
@@ -1236,6 +1242,31 @@ importers:
         specifier: workspace:*
         version: link:../testing
 
+  packages/ingress:
+    dependencies:
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
+
   packages/log-stream:
     dependencies:
       '@steppe/runtime':
@@ -1266,6 +1297,55 @@ importers:
       reflect-metadata:
         specifier: 0.2.2
         version: 0.2.2
+
+  packages/operations:
+    dependencies:
+      '@steppe/agent-core':
+        specifier: workspace:*
+        version: link:../agent-core
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../api
+      '@steppe/apps':
+        specifier: workspace:*
+        version: link:../apps
+      '@steppe/certificates':
+        specifier: workspace:*
+        version: link:../certificates
+      '@steppe/command-line':
+        specifier: workspace:*
+        version: link:../command-line
+      '@steppe/config':
+        specifier: workspace:*
+        version: link:../config
+      '@steppe/domain':
+        specifier: workspace:*
+        version: link:../domain
+      '@steppe/region':
+        specifier: workspace:*
+        version: link:../region
+      '@steppe/runtime':
+        specifier: workspace:*
+        version: link:../runtime
+      '@steppe/setup':
+        specifier: workspace:*
+        version: link:../setup
+      '@steppe/state':
+        specifier: workspace:*
+        version: link:../state
+      '@steppe/values':
+        specifier: workspace:*
+        version: link:../values
+      age-encryption:
+        specifier: 0.3.1
+        version: 0.3.1
+      valibot:
+        specifier: 1.6.0
+        version: 1.6.0(typescript@7.0.2)
+    devDependencies:
+      '@steppe/testing':
+        specifier: workspace:*
+        version: link:../testing
 
   packages/profiling:
     dependencies:
@@ -1334,6 +1414,9 @@ importers:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
     devDependencies:
+      '@steppe/ingress':
+        specifier: workspace:*
+        version: link:../ingress
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
@@ -1392,6 +1475,9 @@ importers:
         specifier: 1.6.0
         version: 1.6.0(typescript@7.0.2)
     devDependencies:
+      '@steppe/ingress':
+        specifier: workspace:*
+        version: link:../ingress
       '@steppe/testing':
         specifier: workspace:*
         version: link:../testing
@@ -1863,6 +1949,9 @@ importers:
       '@steppe/http':
         specifier: workspace:*
         version: link:../packages/http
+      '@steppe/ingress':
+        specifier: workspace:*
+        version: link:../packages/ingress
       '@steppe/log-stream':
         specifier: workspace:*
         version: link:../packages/log-stream
@@ -7686,7 +7775,7 @@ snapshots:
     dependencies:
       '@noble/ciphers': 2.5.0
       '@noble/curves': 2.5.1
-      '@noble/hashes': 2.4.0
+      '@noble/hashes': 2.5.1
       '@noble/post-quantum': 0.5.4
       '@scure/base': 2.4.0
 

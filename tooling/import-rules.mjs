@@ -142,7 +142,7 @@ const testKit = ban({
 const apiTypes = {
   create(context) {
     const file = pathOf(context);
-    if (!file.startsWith('packages/cli/') || !isProduct(file)) return {};
+    if (!/^packages\/(cli|operations)\//.test(file) || !isProduct(file)) return {};
     const report = (node, what) =>
       context.report({ node, message: `Use the types of @steppe/api instead of ${what}.` });
     return {

@@ -1,5 +1,5 @@
 // Fills namespaces up to their shares of the ingress. Each has only three tasks, because every service of a group is an instance.
-import { DEFAULT_SHARE } from '@steppe/domain/internal';
+import { DEFAULT_SHARE } from '@steppe/ingress/internal';
 import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
 

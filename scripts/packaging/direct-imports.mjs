@@ -9,6 +9,13 @@ const root = fileURLToPath(new URL('../..', import.meta.url));
 export const STATEMENT = /^(import|export) \{([^}]*)\} from '([^']+)';/gm;
 const EVERYTHING = /^export \* from '(\.[^']+)';/gm;
 
+/** The directories of the index files behind the names under which packages import private ones. */
+const BUNDLED = new Map([
+  ['#ingress', '@steppe/ingress/internal'],
+  ['#ingress-job', '@steppe/ingress/job'],
+  ['#workstation', '@steppe/workstation/internal'],
+]);
+
 /** Exports of index files: the module and the name behind each. */
 const indexes = new Map();
 
@@ -18,9 +25,7 @@ export const directImports = {
   setup: ({ onLoad }) =>
     onLoad({ filter: /[\\/](packages|apps)[\\/][\w-]+[\\/]src[\\/].*\.ts$/ }, ({ path }) => {
       const text = readFileSync(path, 'utf8');
-      return /from '(@steppe\/|#workstation')/.test(text)
-        ? { loader: 'ts', contents: withDirectImports(text) }
-        : undefined;
+      return /from '(@steppe\/|#)/.test(text) ? { loader: 'ts', contents: withDirectImports(text) } : undefined;
     }),
 };
 
@@ -68,10 +73,11 @@ export function namesIn(list) {
     .map(([name, as = name]) => ({ name, as }));
 }
 
-/** Path of a package's index file, from `@steppe/state`, `@steppe/state/di` or `#workstation`. */
+/** Path of a package's index file, from `@steppe/state`, `@steppe/state/di`, `@steppe/operations/alerts/internal` or `#workstation`. */
 export function indexOf(specifier) {
-  if (specifier === '#workstation') return indexOf('@steppe/workstation/internal');
-  const [, name, entry = ''] = /^@steppe\/([\w-]+)(?:\/(\w+))?$/.exec(specifier) ?? [];
+  if (BUNDLED.has(specifier)) return indexOf(BUNDLED.get(specifier));
+  const short = specifier.replace(/^(@steppe\/operations\/\w+)\/internal$/, '$1');
+  const [, name, entry = ''] = /^@steppe\/([\w-]+)(?:\/(\w+))?$/.exec(short) ?? [];
   if (name === undefined) return undefined;
   const file = join(root, 'packages', name, 'src', entry, 'index.ts');
   return existsSync(file) ? file : undefined;

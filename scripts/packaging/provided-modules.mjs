@@ -14,7 +14,7 @@ const AGENT_CORE = join(root, 'packages/agent-core');
 
 const NOT_PROVIDED = /\/(internal|testing|simulation|programs)(\/|$)/;
 const NOT_IN_WORKER =
-  /^packages\/(agent|api|apps|cli|etcd-members|gossip|region|region-api|scheduler|server-role|state)\//;
+  /^packages\/(agent|api|apps|cli|etcd-members|gossip|operations|region|region-api|scheduler|server-role|state)\//;
 /** Names of `@steppe/agent` that the worker has in a form of its own. */
 const WORKER_FORMS = new Set([
   'API_ERRORS',

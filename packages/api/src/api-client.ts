@@ -76,7 +76,8 @@ export class ApiClient {
   readonly #transport: Transport;
 
   static {
-    // Subclasses have members of this name. An accessor in the class would keep them from declaring or assigning one.
+    // A subclass may have its own `namespace`. An accessor in the class body would keep it from declaring or assigning
+    // one.
     Object.defineProperty(this.prototype, 'namespace', {
       configurable: true,
       get(this: ApiClient): string {

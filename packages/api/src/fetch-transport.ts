@@ -68,7 +68,8 @@ function createStream(body: AsyncIterable<Uint8Array>): ReadableStream<Uint8Arra
 
 /** Not all browsers can iterate over streams. */
 function readChunks(response: Response): ApiResponse['body'] {
-  // `fetch` closes the connection once an unread response is collected, so the response is kept and its stream is locked late.
+  // `fetch` closes the connection when an unread response is garbage-collected, so the generator keeps the response. It
+  // locks the stream only with the first read.
   let reader: ReadableStreamDefaultReader<Uint8Array> | undefined;
   async function* read(): AsyncGenerator<Uint8Array> {
     reader = response.body?.getReader();

@@ -6,7 +6,7 @@ export const HTTP_METRICS = {
   httpRefused: 'http.connections_refused',
   /** Counter: requests refused because the server is overloaded; label `kind`. */
   requestsRefused: 'http.requests_refused',
-  /** Counter: the same by who sent them; label `refused_caller`. */
+  /** Counter: the same refusals by sender; label `refused_caller`. */
   callersRefused: 'http.requests_refused_by_caller',
   /** Gauge: open HTTP connections. */
   httpConnections: 'nomad.agent.http.connections',

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { readFileSync } from 'node:fs';
-import { CHECKS } from '../../../packages/cli/src/doctor/checks/all-checks.js';
+import { CHECKS } from '../../../packages/operations/src/diagnosis/checks/all-checks.js';
 
 test('the page lists exactly the checks of steppe doctor, in their order', () => {
   const page = readFileSync(new URL('../../../docs/operating/doctor.md', import.meta.url), 'utf8');

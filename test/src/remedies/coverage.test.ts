@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { readdirSync, readFileSync } from 'node:fs';
-import { CHECKS } from '../../../packages/cli/src/doctor/checks/all-checks.js';
+import { CHECKS } from '../../../packages/operations/src/diagnosis/checks/all-checks.js';
 
 /** The checks that must list their remedies. */
 const TESTED = /^(?:servers\.|nodes\.|csi\.|jobs\.volumes)/;

@@ -1,25 +1,28 @@
 import { isAppService, isIngress, marksOf, startsReplacementFirst } from '#app-marks';
 import type { ApiClient } from '../api-client.js';
 import type { Allocation, Job, TaskGroup } from '../generated/paths.js';
-import { isLive, OtherNodes } from './other-nodes.js';
+import { isLive, SpareCapacity } from './spare-capacity.js';
 
 const INGRESS_WARNING =
   'The drain stops the ingress, and with it all domains and private addresses. Move it first with `steppe ingress enable -node=NODE`, in a namespace that it serves.';
 
 interface Drain {
   readonly client: Pick<ApiClient, 'get'>;
-  readonly others: OtherNodes;
+  readonly capacity: SpareCapacity;
   readonly isForced: boolean;
 }
 
-/** One of the allocations of a group on the drained node. */
+/** An allocation on the drained node, which stands for its whole group. */
 interface Drained {
   readonly allocation: Allocation;
   readonly job: Job;
   readonly group: TaskGroup;
 }
 
-/** What a drain of a node would take down, as far as the token can see. Only a failure to list its allocations rejects. */
+/**
+ * Returns a warning for each service that a drain of the node would take down, as far as the token can see. It rejects
+ * only if the node's allocations cannot be listed. Any other failed request drops the warning that needs it.
+ */
 export async function readDrainWarnings(
   client: Pick<ApiClient, 'get'>,
   id: string,
@@ -27,16 +30,16 @@ export async function readDrainWarnings(
 ): Promise<readonly string[]> {
   const live = ((await client.get('/v1/node/{id}/allocations', { id })) ?? []).filter(isLive);
   const groups = new Map(live.map((each) => [JSON.stringify([each.Namespace, each.JobID, each.TaskGroup]), each]));
-  const drain = { client, others: new OtherNodes(client, id), isForced };
+  const drain = { client, capacity: new SpareCapacity(client, id), isForced };
   const warnings = new Set<string>();
   for (const allocation of groups.values()) {
-    const warning = await warningOf(allocation, drain).catch(() => undefined);
+    const warning = await readWarning(allocation, drain).catch(() => undefined);
     if (warning !== undefined) warnings.add(warning);
   }
   return [...warnings];
 }
 
-async function warningOf(allocation: Allocation, drain: Drain): Promise<string | undefined> {
+async function readWarning(allocation: Allocation, drain: Drain): Promise<string | undefined> {
   const { Namespace, JobID, Job: job } = allocation;
   if (isIngress(Namespace, JobID)) return INGRESS_WARNING;
   const group = job?.TaskGroups?.find(({ Name }) => Name === allocation.TaskGroup);
@@ -46,11 +49,11 @@ async function warningOf(allocation: Allocation, drain: Drain): Promise<string |
 
 const hostVolumesOf = ({ Volumes }: TaskGroup) => Object.values(Volumes ?? {}).filter(({ Type }) => Type === 'host');
 
-async function jobWarning({ allocation, job, group }: Drained, { others }: Drain): Promise<string | undefined> {
+async function jobWarning({ allocation, job, group }: Drained, { capacity }: Drain): Promise<string | undefined> {
   const volumes = hostVolumesOf(group);
   const index = allocation.Name.slice(allocation.Name.lastIndexOf('['));
   const sources = volumes.map(({ Source, PerAlloc }) => (PerAlloc ? Source + index : Source));
-  if (volumes.length === 0 || (!volumes.some(({ Sticky }) => Sticky) && (await others.haveVolumes(job, sources))))
+  if (volumes.length === 0 || (!volumes.some(({ Sticky }) => Sticky) && (await capacity.hasVolumes(job, sources))))
     return undefined;
   return `The drain stops the group "${group.Name}" of the job "${job.ID}" in the namespace "${allocation.Namespace}". Its host volume is on this node, so it cannot move, and waits until the node is eligible again.`;
 }
@@ -60,12 +63,12 @@ async function appWarning(drained: Drained, drain: Drain): Promise<string | unde
   const app = `the app "${job.ID}" in the namespace "${allocation.Namespace}"`;
   if (hostVolumesOf(group).length > 0)
     return `The drain stops ${app}. Its volume is on this node, so it is down until the node is eligible again.`;
-  const reason = await outageOf(drained, drain);
+  const reason = await explainOutage(drained, drain);
   return reason && `The drain stops ${group.Name === 'web' ? '' : `the process "${group.Name}" of `}${app}. ${reason}`;
 }
 
-/** Why no instance of a process will run for a while; `undefined` if one always does. */
-async function outageOf({ allocation, job, group }: Drained, drain: Drain): Promise<string | undefined> {
+/** Explains why a process will have no running instance for a while. Returns `undefined` if it will always have one. */
+async function explainOutage({ allocation, job, group }: Drained, drain: Drain): Promise<string | undefined> {
   const all = await drain.client.get('/v1/job/{id}/allocations', { id: job.ID, namespace: allocation.Namespace });
   const instances = (all ?? []).filter(
     (each) => each.TaskGroup === group.Name && isLive(each) && each.DeploymentStatus?.Canary !== true,
@@ -73,7 +76,7 @@ async function outageOf({ allocation, job, group }: Drained, drain: Drain): Prom
   const here = instances.filter(({ NodeID }) => NodeID === allocation.NodeID);
   const runsElsewhere = instances.some((each) => !here.includes(each) && each.ClientStatus === 'running');
   if (here.length === 0 || runsElsewhere) return undefined;
-  if (!(await drain.others.reserve(allocation, job, group)))
+  if (!(await drain.capacity.reserve(job, allocation)))
     return 'No other node has room for it, so it is down until one has, or this node is eligible again.';
   if (drain.isForced) return 'A forced drain does not wait, so it is down until a replacement has started.';
   // Several instances move one at a time.

@@ -1,6 +1,6 @@
 import { UnexpectedResponse } from '../errors.js';
 
-/** For Nomad, which sends no codes. */
+/** The texts by which Nomad's errors are recognized, because Nomad sends no codes. */
 const TEXTS = {
   ACL_DISABLED: 'ACL support disabled',
   JOB_INDEX_ENFORCED: 'Enforcing job modify index',

@@ -6,7 +6,7 @@ import type { Target } from './target.js';
 
 /**
  * Opens a WebSocket, which keeps the process alive only while a read or a write waits for it.
- * @param options - of an HTTP request to the agent, with its path
+ * @param options - the options of an HTTP request to the agent, including its path
  */
 export async function openWebSocket(
   { isSecure, isSocket, options: { host, port, socketPath } }: Target,

@@ -32,7 +32,7 @@ async function* readChunks(response: IncomingMessage, connection: Connection): A
   }
 }
 
-/** The socket of one response. */
+/** Lets the socket of a response keep the process alive only while a read or an upload is pending. */
 class Connection {
   readonly #response: IncomingMessage;
   readonly #request: ClientRequest;

@@ -57,7 +57,7 @@ function readDirectory(option: string, path: string): readonly string[] {
   throw new Error(`${option}: ${path} contains no certificate in PEM format, saved as UTF-8`);
 }
 
-/** A directory of CAs may also have binary files, such as the key store of Java. */
+/** Skips a file that is not text, because a directory of CAs may also hold binary files, such as Java's key store. */
 function readIfText(file: string): readonly string[] {
   try {
     return [decodeAsciiText(readFileSync(file))];

@@ -15,8 +15,11 @@ export interface ShippedProgram {
   readonly module: string;
 }
 
-/** @throws an `Error` if a bundle lacks the program */
-export function listProgram(location: ProgramLocation): ProgramFiles {
+/**
+ * @param bundled - the private packages that the program imports. A tarball contains them, whereas a checkout has links to them.
+ * @throws an `Error` if a bundle lacks the program
+ */
+export function listProgram(location: ProgramLocation, bundled: readonly string[] = []): ProgramFiles {
   const file = realpathSync(programFile(location));
   if (file.endsWith('.mjs'))
     return { ...listTree(dirname(file), (each) => each !== file), module: relativeName(dirname(file), file) };
@@ -29,7 +32,8 @@ export function listProgram(location: ProgramLocation): ProgramFiles {
     '@steppe/runtime',
     realpathSync(findPackage('@steppe/api', own.directory) ?? own.directory),
   );
-  const installation = readInstallation(own, runtime === undefined ? [] : [runtime]);
+  const linked = [runtime, ...bundled.map((name) => findPackage(name, own.directory))].flatMap((path) => path ?? []);
+  const installation = readInstallation(own, linked);
   const installed = [...installation.local, ...installation.installed];
   const root = dirname(
     commonDirectory(file, [...installed.map((each) => each.directory), ...installation.links.keys()]),

@@ -2,7 +2,7 @@ import type { Job, TaskGroup } from '@steppe/api';
 import { APP_META, splitStored } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { domainsInTags } from '@steppe/domain/internal';
-import { isSticky, withoutRouteTags } from '../ingress/routes.js';
+import { isSticky, withoutRouteTags } from '#ingress';
 import { CRON_TASKS } from '../project/package-settings.js';
 import type { AppSpec, Process } from '../record/app-spec.js';
 import { taskOf } from '../record/deployed-job.js';

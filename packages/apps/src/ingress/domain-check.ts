@@ -1,11 +1,11 @@
 import { UnexpectedResponse, type ApiClient, type IngressStatus } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
+import type { Route } from '#ingress';
+import { INGRESS } from '#ingress-job';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { rightsOf } from '../record/job-rights.js';
-import { INGRESS } from './ingress-settings.js';
 import { readIngress } from './ingress-status.js';
-import type { Route } from './routes.js';
 
 /** Warnings if nothing will serve the domains of an app. */
 export async function judgeRoute(client: ApiClient, route: Route): Promise<readonly string[]> {

@@ -1,14 +1,21 @@
 // What `steppe doctor` finds out about the ingress, as far as its token and its time allow.
 import type { ApiClient, IngressStatus, Job } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { readBody } from '@steppe/runtime/http/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import * as v from 'valibot';
-import { authorityOf, chooseCertificates, listCertificates, type Validity } from './certificates.js';
+import {
+  authorityOf,
+  chooseCertificates,
+  INGRESS,
+  ingressSettingsOf,
+  listCertificates,
+  type Validity,
+} from '#ingress-job';
 import { hazardOf, type IngressHazard } from './ingress-hazard.js';
 import { CONTROLLER_TASK } from './ingress-job.js';
-import { INGRESS, INGRESS_JOB, ingressSettingsOf } from './ingress-settings.js';
 import { readIngress } from './ingress-status.js';
 import { askCertificate, isOrderWaiting } from './presented-certificate.js';
 import { replacementFor, versionIn } from './traefik-release.js';

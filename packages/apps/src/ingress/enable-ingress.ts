@@ -1,4 +1,6 @@
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
+import { INGRESS_JOB } from '@steppe/domain/internal';
+import { DEFAULT_MEMORY, INGRESS, ingressSettingsOf, type IngressSettings, type NewSettings } from '#ingress-job';
 import { registerJob } from '../apply/register-job.js';
 import { ensureNamespace, hasNamespace } from '../built-in/built-in-job.js';
 import { appError } from '../errors.js';
@@ -8,14 +10,6 @@ import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import { awaitStopped, chooseNode, defaultMemory, findRunning, fitMemory, requireSandbox } from './ingress-node.js';
 import { checkRequest, settingsFor, type IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import {
-  DEFAULT_MEMORY,
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  type IngressSettings,
-  type NewSettings,
-} from './ingress-settings.js';
 import { deleteSpareVolumes, ensureVolume } from './ingress-volume.js';
 import { provideController } from './provide-controller.js';
 import { runIngress } from './run-ingress.js';

@@ -1,10 +1,10 @@
 // Changes whom the ingress serves, and leaves the rest as it is.
 import type { Job } from '@steppe/api';
 import { goQuote } from '@steppe/values';
+import { INGRESS, ingressSettingsOf, type IngressSettings } from '#ingress-job';
 import { appError } from '../errors.js';
 import { findRunning, requireSandbox } from './ingress-node.js';
 import type { IngressSession } from './ingress-session.js';
-import { INGRESS, ingressSettingsOf, type IngressSettings } from './ingress-settings.js';
 import { provideController } from './provide-controller.js';
 import { runIngress, stopIngress } from './run-ingress.js';
 import { proxyMemoryOf, readPlace, readStoredIngress, requireOwnSettings } from './stored-ingress.js';

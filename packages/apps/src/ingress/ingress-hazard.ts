@@ -1,4 +1,4 @@
-import type { IngressSettings } from './ingress-settings.js';
+import type { IngressSettings } from '#ingress-job';
 import { hasUnsafeImage } from './traefik-update.js';
 
 /** The old controller is that of 0.5.0, which passes all tags on to Traefik. */

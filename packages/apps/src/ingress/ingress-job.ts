@@ -1,13 +1,24 @@
 import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
-import { INGRESS_META, PRIVATE_PORTS_META } from '@steppe/domain/internal';
+import { PRIVATE_PORTS_META } from '@steppe/domain/internal';
+import { INGRESS_META } from '#ingress';
+import {
+  ACME_CA_FILE,
+  CERTIFICATES,
+  exportQueueOf,
+  INGRESS,
+  PRIVATE_PORT,
+  proxyArguments,
+  READY_HOST,
+  requestLogVariables,
+  VOLUME_DIRECTORY,
+  type IngressSettings,
+  type NewSettings,
+} from '#ingress-job';
 import { programTask } from '../built-in/built-in-job.js';
 import type { ShippedProgram } from '../built-in/program-files.js';
 import { composed, nanoseconds, VOLUME_ACCESS } from '../jobs/app-runtime.js';
 import { attributes, block, named } from '../jobs/hcl-text.js';
 import { withSource, type JobContent, type SourceStyle } from '../jobs/job-source.js';
-import { CERTIFICATES, INGRESS, type IngressSettings, type NewSettings } from './ingress-settings.js';
-import { ACME_CA_FILE, PRIVATE_PORT, READY_HOST, VOLUME_DIRECTORY } from './layout.js';
-import { exportQueueOf, proxyArguments, requestLogVariables } from './traefik-arguments.js';
 
 export const PROXY_TASK = 'traefik';
 export const CONTROLLER_TASK = 'controller';

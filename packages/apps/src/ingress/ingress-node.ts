@@ -1,7 +1,9 @@
 // The node of the ingress, and the room that it has there.
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
+import { DEFAULT_MEMORY, type NewSettings } from '#ingress-job';
 import { watchUntil } from '#workstation';
 import { hasEnded } from '../apply/batch-allocation.js';
 import { planJob } from '../apply/register-job.js';
@@ -10,7 +12,6 @@ import { appError } from '../errors.js';
 import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import type { IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
-import { DEFAULT_MEMORY, INGRESS_JOB, type NewSettings } from './ingress-settings.js';
 
 const LEAST_MEMORY = 256;
 const MAX_MEMORY_SHARE = 0.4;

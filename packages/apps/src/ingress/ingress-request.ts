@@ -1,12 +1,12 @@
 // What a caller asks of `enableIngress`, and the settings that follow from it.
 import type { Node } from '@steppe/api';
 import { certificatesIn } from '@steppe/certificates/internal';
-import { TRUSTS, type NamespaceTerms } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isIP } from 'node:net';
+import { TRUSTS, type NamespaceTerms } from '#ingress';
+import { DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from '#ingress-job';
 import { appError } from '../errors.js';
-import { DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from './ingress-settings.js';
 import type { PemFile } from './own-certificates.js';
 import type { StoredIngress } from './stored-ingress.js';
 import { DEFAULT_IMAGE } from './traefik-release.js';

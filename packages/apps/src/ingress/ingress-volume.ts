@@ -7,20 +7,23 @@ import { retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { randomUUID } from 'node:crypto';
-import { execIn, messagesTo } from '#workstation';
-import type { Session } from '../events.js';
-import { createVolume } from '../volumes/app-volumes.js';
 import {
   accountPath,
   authorityOf,
+  CERTIFICATES,
+  INGRESS,
+  issuerStorage,
   parseAcmeAccount,
   parseAcmeStorage,
+  SHARED_STORAGE,
   storeAccount,
   storeCertificate,
-} from './certificates.js';
+  type IngressSettings,
+} from '#ingress-job';
+import { execIn, messagesTo } from '#workstation';
+import type { Session } from '../events.js';
+import { createVolume } from '../volumes/app-volumes.js';
 import { PROXY_TASK } from './ingress-job.js';
-import { CERTIFICATES, INGRESS, type IngressSettings } from './ingress-settings.js';
-import { issuerStorage, SHARED_STORAGE } from './layout.js';
 import type { Place } from './stored-ingress.js';
 
 const MAX_STORAGE_BYTES = 64 * 2 ** 20;

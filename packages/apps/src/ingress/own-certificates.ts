@@ -3,8 +3,9 @@ import type { ApiClient } from '@steppe/api';
 import { certificatesIn } from '@steppe/certificates/internal';
 import { goQuote } from '@steppe/values';
 import { createPrivateKey, type KeyObject } from 'node:crypto';
+import { OWN_PREFIX } from '#ingress';
+import { listCertificates, parseCertificate, storeCertificate, type Certificate } from '#ingress-job';
 import { appError } from '../errors.js';
-import { listCertificates, OWN_PREFIX, parseCertificate, storeCertificate, type Certificate } from './certificates.js';
 import { readIngress } from './ingress-status.js';
 
 export interface PemFile {

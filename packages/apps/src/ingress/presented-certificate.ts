@@ -3,8 +3,7 @@ import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { abortable, sharedLookup, withDeadline } from '@steppe/runtime/internal';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
-import { validityOf, type Validity } from './certificates.js';
-import { ORDER_STATE_PATH, ORDER_WAITS } from './layout.js';
+import { ORDER_STATE_PATH, ORDER_WAITS, validityOf, type Validity } from '#ingress-job';
 
 const TIMEOUT_MS = 2_000;
 /** Renewal begins when a third of the time is left. */

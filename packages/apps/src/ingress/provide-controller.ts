@@ -1,7 +1,9 @@
+import type { IngressSettings, NewSettings } from '#ingress-job';
 import { listProgram, sendProgram } from '../built-in/program-files.js';
 import type { Session } from '../events.js';
-import type { IngressSettings, NewSettings } from './ingress-settings.js';
 import { takeOverStorage } from './ingress-volume.js';
+
+const CONTROLLER = { packageName: '@steppe/apps', name: 'ingress-controller', from: import.meta.url };
 
 interface Predecessor {
   readonly earlier: IngressSettings | undefined;
@@ -18,7 +20,7 @@ export async function provideController(
   const before = earlier?.controller;
   let files;
   try {
-    files = listProgram({ packageName: '@steppe/apps', name: 'ingress-controller', from: import.meta.url });
+    files = listProgram(CONTROLLER, ['@steppe/ingress']);
   } catch (error) {
     // A bundle without the program can still change an ingress that has a safe one.
     if (before?.isIssuer === true) return before;

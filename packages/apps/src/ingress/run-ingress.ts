@@ -1,12 +1,13 @@
 import type { ApiClient, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { termsOf } from '@steppe/domain/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { isDeepStrictEqual } from 'node:util';
+import { termsOf } from '#ingress';
+import { INGRESS, ingressSettingsOf, servedBy, type NewSettings } from '#ingress-job';
 import { registerJob, requireRoom } from '../apply/register-job.js';
 import { applyJobPolicy, unlessWithoutAcl } from '../built-in/built-in-job.js';
 import { ingressJob, policyText, type IngressPlacement } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
-import { INGRESS, INGRESS_JOB, ingressSettingsOf, servedBy, type NewSettings } from './ingress-settings.js';
 
 /** Writes the policy and the job of the ingress. @returns whether the change has succeeded */
 export async function runIngress(

@@ -1,5 +1,5 @@
 import type { IngressStatus } from '@steppe/api';
-import { describeExcess, type IngressUse } from '@steppe/domain/internal';
+import { describeExcess, type IngressUse } from '#ingress';
 
 type Share = NonNullable<IngressStatus['Shares']>[number];
 

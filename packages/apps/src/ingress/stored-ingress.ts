@@ -2,18 +2,12 @@
 // token, so they take over from there only what gives that writer nothing new.
 import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
 import { isRefusal, unlessMissing } from '@steppe/api/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { wildcardMatcher, withErrorPrefix } from '@steppe/values/internal';
+import { CERTIFICATES, INGRESS, ingressSettingsOf, servedBy, type IngressSettings } from '#ingress-job';
 import { appError } from '../errors.js';
 import type { IngressSession } from './ingress-session.js';
-import {
-  CERTIFICATES,
-  INGRESS,
-  INGRESS_JOB,
-  ingressSettingsOf,
-  servedBy,
-  type IngressSettings,
-} from './ingress-settings.js';
 
 const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
 const VOLUME_NAME = /^certificates(?:-[0-9a-f]{8})?$/;

@@ -4,12 +4,12 @@ import { SystemClock } from '@steppe/runtime';
 import { readBody } from '@steppe/runtime/http/internal';
 import { raceDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
+import type { IngressSettings } from '#ingress-job';
 import { execIn } from '#workstation';
 import { runTrial } from '../built-in/trial.js';
 import { appError } from '../errors.js';
 import { PROXY_TASK, trialJob } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
-import type { IngressSettings } from './ingress-settings.js';
 import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
 
 /** The default of 0.4.0 and 0.5.0. */

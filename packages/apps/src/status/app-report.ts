@@ -1,8 +1,8 @@
 // The status of an app, together with what the ingress does for it.
 import type { ApiClient, AppTraffic } from '@steppe/api';
+import { PRIVATE_PORT, privateHost } from '#ingress-job';
 import { judgeHelper } from '../earlier/helper-version.js';
 import { readIngress } from '../ingress/ingress-status.js';
-import { PRIVATE_PORT, privateHost } from '../ingress/layout.js';
 import type { AppState } from '../record/app-state.js';
 import { readTraffic } from './app-requests.js';
 import { readAppStatus, type AppStatus } from './app-status.js';

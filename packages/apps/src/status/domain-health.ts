@@ -2,6 +2,7 @@
 import type { IngressStatus } from '@steppe/api';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import type { Route } from '#ingress';
 import { ingressWarnings } from '../ingress/domain-check.js';
 import {
   askCertificate,
@@ -9,7 +10,6 @@ import {
   isOrderWaiting,
   ORDER_IS_WAITING,
 } from '../ingress/presented-certificate.js';
-import type { Route } from '../ingress/routes.js';
 import { leavesOutDomains, shareWarnings } from '../ingress/share-problems.js';
 import type { AppHealth } from './app-health.js';
 

@@ -2,12 +2,12 @@ import { lacksClusterKey, NO_CLUSTER_KEY, validateTls } from '@steppe/agent-core
 import { diskFiles, machineInterfaces, type AgentConfig, type LoadedConfig } from '@steppe/config';
 import { loadForValidation } from '@steppe/config/internal';
 import { resolveModule } from '@steppe/extension/internal';
+import { isFromSetup } from '@steppe/operations/diagnosis/internal';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
 import { describeDefault, isUnchosen } from '../defaults/safe-default.js';
 import { TASK_DEFAULTS } from '../defaults/task-defaults.js';
-import { isFromSetup } from '../doctor/facts/installations.js';
 import { defineCommand, UsageError, type Command } from '../shared/command.js';
 
 export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Command =>

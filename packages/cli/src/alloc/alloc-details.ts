@@ -1,10 +1,11 @@
 import type { Allocation, AllocationMetric, AllocResourceUsage } from '@steppe/api';
+import { formatSpan } from '@steppe/command-line/internal';
 import { formatGoDuration } from '@steppe/values';
 import { joinHostPort } from '@steppe/values/internal';
 import { orNone, displayId } from '../format/cells.js';
 import { formatColumns, formatKeyValues } from '../format/columns.js';
 import { section } from '../format/section.js';
-import { formatAge, formatTime, formatSpan, timeMs } from '../format/time.js';
+import { formatAge, formatTime, timeMs } from '../format/time.js';
 import { taskSections, taskTable } from './alloc-task-details.js';
 import type { CsiVolumes } from './alloc-volumes.js';
 

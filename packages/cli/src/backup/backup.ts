@@ -1,5 +1,6 @@
 import type { ApiClient } from '@steppe/api';
 import { encodeTimestamp } from '@steppe/domain/internal';
+import { readBackup, writeBackup, type BackupSummary } from '@steppe/operations/backups/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { INIT_FLAGS, type Backup } from '@steppe/setup/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -9,8 +10,6 @@ import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, connectionOf, createCommandClient, defineCommand } from '../shared/command.js';
 import { requireNewFile } from '../shared/new-file.js';
 import { readPassphrase } from './passphrase.js';
-import { readBackup, type BackupSummary } from './verify-backup.js';
-import { writeBackup } from './write-backup.js';
 
 export const backup = defineCommand({
   flags: {

@@ -1,8 +1,7 @@
 import { unlessMissing } from '@steppe/api/internal';
+import { BACKUPS_JOB, readStoredSecrets, secretsOf, TRIAL_JOB } from '@steppe/operations/backups/internal';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { TRIAL_JOB } from './backups-job.js';
 import { deleteTokens, listTokens, openSession, setDue, stopRuns } from './backups-session.js';
-import { BACKUPS_JOB, readStoredSecrets, secretsOf } from './stored-secrets.js';
 
 export const backupsDisable = defineCommand({
   flags: CLIENT_FLAGS,

@@ -12,6 +12,23 @@ import {
   sendProgram,
   withSource,
 } from '@steppe/apps/internal';
+import {
+  BACKUPS_JOB,
+  backupsJob,
+  checkRepository,
+  DEFAULTS,
+  nextRunMs,
+  readSettings,
+  readStoredSecrets,
+  REGION_RECORD,
+  secretsOf,
+  storeSecrets,
+  TRIAL_JOB,
+  trialJob,
+  variablesIn,
+  type Repository,
+  type StoredSecrets,
+} from '@steppe/operations/backups/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
@@ -22,8 +39,6 @@ import { formatUpcoming } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { REGION_RECORD } from './backup-records.js';
-import { backupsJob, DEFAULTS, nextRunMs, readSettings, TRIAL_JOB, trialJob } from './backups-job.js';
 import { chooseNode } from './backups-node.js';
 import { runNow } from './backups-run.js';
 import {
@@ -35,8 +50,6 @@ import {
   stopRuns,
   type BackupsSession,
 } from './backups-session.js';
-import { checkRepository, variablesIn, type Repository } from './repository.js';
-import { BACKUPS_JOB, readStoredSecrets, secretsOf, storeSecrets, type StoredSecrets } from './stored-secrets.js';
 
 export const BACKUPS_PROGRAM = { packageName: '@steppe/cli', name: 'backup-run', from: import.meta.url };
 /** Deriving the key of the region's file alone takes 256 MiB. */

@@ -1,13 +1,12 @@
 import { awaitAllocation, awaitPlacement, hasEnded } from '@steppe/apps/internal';
+import { BACKUP_TASK, BACKUPS_JOB, readSettings } from '@steppe/operations/backups/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { oneLine } from '@steppe/values/internal';
 import { text } from 'node:stream/consumers';
 import { eventPrinter } from '../app/event-printer.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { BACKUP_TASK, readSettings } from './backups-job.js';
 import { NOT_ENABLED, openSession, type BackupsSession } from './backups-session.js';
-import { BACKUPS_JOB } from './stored-secrets.js';
 
 const POLL_MS = 1_000;
 

@@ -7,12 +7,11 @@ import {
   type BackupProblem,
   type BackupRecord,
 } from '@steppe/apps/internal';
+import { BACKUPS_JOB, carried, judgeRegion, listRecords, REGION_RECORD } from '@steppe/operations/backups/internal';
 import { errorMessage, type FlagValues } from '@steppe/values';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, type CLIENT_FLAGS } from '../shared/command.js';
-import { carried, judgeRegion, listRecords, REGION_RECORD } from './backup-records.js';
-import { BACKUPS_JOB } from './stored-secrets.js';
 
 const TOKEN_NAME = 'The job of `steppe backups`';
 

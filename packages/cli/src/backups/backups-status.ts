@@ -1,15 +1,22 @@
 import type { ApiClient } from '@steppe/api';
 import { judgeBackup } from '@steppe/apps/internal';
+import {
+  judgeRegion,
+  listRecords,
+  listVolumes,
+  nextRunMs,
+  readSettings,
+  readStoredSecrets,
+  type BackupSettings,
+  type OwnedRecord,
+  type VolumeSurvey,
+} from '@steppe/operations/backups/internal';
 import { oneLine } from '@steppe/values/internal';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { section } from '../format/section.js';
 import { formatAge, formatUpcoming } from '../format/time.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { judgeRegion, listRecords, type OwnedRecord } from './backup-records.js';
-import { nextRunMs, readSettings, type BackupSettings } from './backups-job.js';
 import { NOT_ENABLED, openSession } from './backups-session.js';
-import { listVolumes, type VolumeSurvey } from './covered-volumes.js';
-import { readStoredSecrets } from './stored-secrets.js';
 
 interface Result {
   readonly LastBackup: string | null;

@@ -1,23 +1,25 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { createClient } from '@steppe/api/node';
 import { ensureNamespace, updateBackupRecord } from '@steppe/apps/internal';
+import {
+  backUpApps,
+  BackupRun,
+  BACKUPS_JOB,
+  backupsJob,
+  DEFAULTS,
+  listRecords,
+  REGION_RECORD,
+  type Chunks,
+  type Connect,
+  type RunDeps,
+} from '@steppe/operations/backups/internal';
+import { BACKUP_CHECK, backupNotes, Deadline, RegionReader, type Facts } from '@steppe/operations/diagnosis/internal';
 import { SystemClock } from '@steppe/runtime';
 import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
-import { BACKUP_CHECK, backupNotes } from '../doctor/checks/backup-check.js';
-import type { Facts } from '../doctor/checks/check.js';
-import { Deadline } from '../doctor/facts/deadline.js';
-import { RegionReader } from '../doctor/facts/region-reader.js';
 import { refusal, Shop, skipPauses } from '../testing/shop.js';
-import { listRecords, REGION_RECORD } from './backup-records.js';
 import { BACKUPS_PROGRAM, moveWarning } from './backups-enable.js';
-import { backupsJob, DEFAULTS } from './backups-job.js';
-import { backUpApps } from './job/back-up-apps.js';
-import { BackupRun, type RunDeps } from './job/backup-run.js';
-import type { Connect } from './job/find-server.js';
-import type { Chunks } from './restic-process.js';
-import { BACKUPS_JOB } from './stored-secrets.js';
 
 const HOUR_MS = 3_600_000;
 const URL = 's3:https://s3.example.com/bucket';

@@ -1,6 +1,17 @@
 import type { ApiClient } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
 import { encodeTimestamp } from '@steppe/domain/internal';
+import {
+  checkRepository,
+  CLUSTER_FILE,
+  describeUnreadable,
+  parseVolumeFile,
+  readStoredSecrets,
+  variablesIn,
+  type BackupListing,
+  type Repository,
+  type StoredBackup,
+} from '@steppe/operations/backups/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
@@ -8,9 +19,6 @@ import { readPassphrase } from '../backup/passphrase.js';
 import { formatAge, formatTime } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { checkRepository, CLUSTER_FILE, parseVolumeFile, variablesIn, type Repository } from './repository.js';
-import { describeUnreadable, type BackupListing, type StoredBackup } from './restic.js';
-import { readStoredSecrets } from './stored-secrets.js';
 
 export const REPOSITORY_FLAGS = {
   repository: {

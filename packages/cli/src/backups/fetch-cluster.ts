@@ -1,3 +1,4 @@
+import { CLUSTER_FILE, readBackup, Restic } from '@steppe/operations/backups/internal';
 import type { Backup, INIT_FLAGS } from '@steppe/setup/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import type { FlagValues } from '@steppe/values';
@@ -7,12 +8,9 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { readPassphrase } from '../backup/passphrase.js';
-import { readBackup } from '../backup/verify-backup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { chooseBackup, describeBackup, describeFile, repositoryAt } from './fetch-backup.js';
-import { CLUSTER_FILE } from './repository.js';
-import { Restic } from './restic.js';
 
 /** A verified file of `steppe backup` on this machine. */
 export interface FetchedBackup {

@@ -1,12 +1,11 @@
 import { encodeTimestamp } from '@steppe/domain/internal';
+import { describeUnreadable, parseVolumeFile, Restic, type StoredBackup } from '@steppe/operations/backups/internal';
 import { formatBytes, oneLine } from '@steppe/values/internal';
 import { formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { describeFile, findRepository, REPOSITORY_FLAGS, SHORT_ID } from './fetch-backup.js';
-import { parseVolumeFile } from './repository.js';
-import { describeUnreadable, Restic, type StoredBackup } from './restic.js';
 
 export const backupsList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS, ...REPOSITORY_FLAGS },

@@ -1,17 +1,25 @@
 import type { ConnectionOptions } from '@steppe/api/node';
+import {
+  collectMachineFacts,
+  collectRegionFacts,
+  Deadline,
+  EXIT_CODES,
+  findInstallations,
+  groups,
+  judge,
+  localConnection,
+  NODE_SAMPLE,
+  skippedChecks,
+  type DoctorProgram,
+  type GroupedFinding,
+  type Report,
+} from '@steppe/operations/diagnosis/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { RECEIVER_FLAGS } from '../notifications/receiver-flags.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, findLiveConnection, UsageError, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
-import { Deadline } from './facts/deadline.js';
-import { findInstallations } from './facts/installations.js';
-import { localConnection } from './facts/local-agent.js';
-import { collectMachineFacts, type DoctorProgram } from './facts/machine-facts.js';
-import { collectRegionFacts, NODE_SAMPLE } from './facts/region-facts.js';
-import { EXIT_CODES, groups, judge, type GroupedFinding, type Report } from './report.js';
-import { skippedChecks } from './skipped-checks.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -62,7 +70,7 @@ export const createDoctor = (program: DoctorProgram): Command =>
       const connect = (): Promise<ConnectionOptions> =>
         chooseConnection({ flags, io }, configs.map(localConnection)[0]);
       if (flags.watch === true) {
-        const { runWatch } = await import('./watch/watch-command.js');
+        const { runWatch } = await import('./watch-command.js');
         await runWatch({ flags, io, program, installations, skip: skipped, connect });
         return EXIT_CODES.ok;
       }

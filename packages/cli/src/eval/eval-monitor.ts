@@ -1,11 +1,12 @@
 import type { AllocationListStub, ApiClient, Evaluation } from '@steppe/api';
+import { formatSpan } from '@steppe/command-line/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { setTimeout as wait } from 'node:timers/promises';
 import { placementFailures } from '#workstation';
 import { DeploymentMonitor } from '../deployment/deployment-monitor.js';
 import { displayId } from '../format/cells.js';
-import { formatSpan, formatTime, timeMs } from '../format/time.js';
+import { formatTime, timeMs } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { inNamespace } from '../shared/in-namespace.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';

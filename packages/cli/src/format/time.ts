@@ -1,14 +1,8 @@
+import { formatSpan } from '@steppe/command-line/internal';
 import { GO_ZERO_TIME_MS } from '@steppe/domain/internal';
 import { formatDurationMs } from '@steppe/values/internal';
 
 const NS_PER_MS = 1e6;
-const UNITS: readonly (readonly [name: string, ms: number])[] = [
-  ['mo', 30 * 86_400_000],
-  ['d', 86_400_000],
-  ['h', 3_600_000],
-  ['m', 60_000],
-  ['s', 1_000],
-];
 
 /** Converts a time from the API (Unix nanoseconds or RFC 3339) to Unix milliseconds; `undefined` for never. */
 export function timeMs(time: number | string | null | undefined): number | undefined {
@@ -39,18 +33,4 @@ export function formatAge(time: number | string | null | undefined, nowMs: numbe
 export function formatUpcoming(time: string, nowMs: number = Date.now()): string {
   const seconds = Math.max(0, Math.round((Date.parse(time) - nowMs) / 1_000));
   return `${time.replace(/\.\d+/, '')} (${formatDurationMs(seconds * 1_000)} from now)`;
-}
-
-/** A duration in its two largest units: `2d3h`, `12s`, `0s`. */
-export function formatSpan(ms: number): string {
-  let rest = Math.max(0, ms);
-  const first = UNITS.findIndex(([, size]) => rest >= size);
-  if (first === -1) return '0s';
-  let text = '';
-  for (const [name, size] of UNITS.slice(first, first + 2)) {
-    const count = Math.floor(rest / size);
-    if (count > 0) text += `${count}${name}`;
-    rest -= count * size;
-  }
-  return text;
 }

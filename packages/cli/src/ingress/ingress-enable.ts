@@ -1,5 +1,4 @@
-import { enableIngress, INGRESS_DEFAULTS } from '@steppe/apps/internal';
-import { DEFAULT_SHARE, TRUSTS } from '@steppe/domain/internal';
+import { DEFAULT_SHARE, enableIngress, INGRESS_DEFAULTS, TRUSTS } from '@steppe/apps/internal';
 import type { FlagTable } from '@steppe/values';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { defineCommand } from '../shared/command.js';

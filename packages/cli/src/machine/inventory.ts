@@ -1,10 +1,9 @@
 import type { AgentMember, ApiClient, MachineRecord, NodeListStub, RaftServer } from '@steppe/api';
 import { unlessDenied, unlessMissing } from '@steppe/api/internal';
 import { OUTER_ADDRESS_ATTRIBUTE, OUTER_ADDRESS_TAG, steppeVersionIn } from '@steppe/domain/internal';
+import { hasLeft, needQuorum } from '@steppe/operations/diagnosis/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 import { unbracketHost } from '@steppe/values/internal';
-import { needQuorum } from '../doctor/checks/quorum.js';
-import { hasLeft } from '../doctor/facts/region-facts.js';
 import { connectionOf, createCommandClient } from '../shared/command.js';
 import type { MachineFacts } from './machine-facts.js';
 

@@ -3,9 +3,9 @@ import { unlessMissing } from '@steppe/api/internal';
 import { ingressSettingsOf } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { INGRESS_JOB, parseAppVolume } from '@steppe/domain/internal';
+import { NOTIFICATIONS } from '@steppe/operations/alerts/internal';
+import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
 import { oneLine } from '@steppe/values/internal';
-import { BACKUPS_JOB } from '../backups/stored-secrets.js';
-import { NOTIFICATIONS } from '../notifications/variables.js';
 
 const flag = (name: string, value: string): string => ` -${name}=${shellWord(oneLine(value))}`;
 /** Also for `default`, because the environment or a `package.json` may name another. */

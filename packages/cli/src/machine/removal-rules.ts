@@ -1,7 +1,7 @@
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { BACKUPS_JOB } from '../backups/stored-secrets.js';
+import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
 import { isSameMachine, isUp, type RegionMachine, type Server } from './inventory.js';
 import type { Machine } from './machines.js';
 import { isPinnedTo } from './recovery-commands.js';

@@ -1,12 +1,10 @@
 // The program that `steppe notifications enable` uploads. With the argument `test`, it tries the receiver once.
 import { createClient } from '@steppe/api/node';
 import { connectionOptions } from '@steppe/api/node/internal';
+import { createDelivery, DELIVERED, readSettings, runWatcher } from '@steppe/operations/alerts/internal';
 import { SystemClock } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
-import { createDelivery } from './delivery.js';
-import { runWatcher } from './run-watcher.js';
-import { DELIVERED, readSettings } from './variables.js';
 
 const { NOMAD_UNIX_ADDR: address, NOMAD_JOB_ID: job = '', NOMAD_ALLOC_ID: allocationId = '' } = process.env;
 const [role, testOf = ''] = process.argv.slice(2);

@@ -1,9 +1,9 @@
 import { unlessMissing } from '@steppe/api/internal';
 import { unlessWithoutAcl } from '@steppe/apps/internal';
+import { FAILURE_PATHS, NOTIFICATIONS, settingsPath, STATE_PATH, TRIAL_JOB } from '@steppe/operations/alerts/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { createNotificationsClient } from './stored-watcher.js';
-import { FAILURE_PATHS, NOTIFICATIONS, settingsPath, STATE_PATH, TRIAL_JOB } from './variables.js';
+import { createNotificationsClient } from './notifications-client.js';
 
 export const notificationsDisable = defineCommand({
   flags: CLIENT_FLAGS,

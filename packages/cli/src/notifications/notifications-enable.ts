@@ -8,21 +8,29 @@ import {
   requireRoom,
   runsProgram,
 } from '@steppe/apps/internal';
+import {
+  formatOf,
+  hostOf,
+  NOTIFICATIONS,
+  placementOf,
+  readWatcher,
+  WATCHER_POLICY,
+  watcherJob,
+  writeSettings,
+  type Placement,
+  type Settings,
+} from '@steppe/operations/alerts/internal';
+import { skippedChecks } from '@steppe/operations/diagnosis/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { eventPrinter } from '../app/event-printer.js';
-import { skippedChecks } from '../doctor/skipped-checks.js';
 import { readInventory } from '../machine/inventory.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
-import { hostOf } from './delivery.js';
-import { formatOf } from './formats.js';
+import { createNotificationsClient } from './notifications-client.js';
 import { readReceiver, RECEIVER_FLAGS } from './receiver-flags.js';
-import { createNotificationsClient, readWatcher } from './stored-watcher.js';
 import { sendWatcherProgram, tryDelivery, type Trial } from './try-delivery.js';
-import { NOTIFICATIONS, writeSettings, type Settings } from './variables.js';
-import { placementOf, WATCHER_POLICY, watcherJob, type Placement } from './watcher-job.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,

@@ -1,17 +1,23 @@
 import type { ApiClient } from '@steppe/api';
+import {
+  criticalFirst,
+  FAILURE_PATHS,
+  findingJson,
+  heldFindings,
+  hostOf,
+  NOT_ENABLED,
+  NOTIFICATIONS,
+  readVariable,
+  readWatcher,
+  WATCHER_TASK,
+} from '@steppe/operations/alerts/internal';
 import { oneLine } from '@steppe/values/internal';
-import { heldFindings } from '../doctor/watch/watch-state.js';
 import { displayId, orNone } from '../format/cells.js';
 import { formatKeyValues, formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { hostOf } from './delivery.js';
-import { findingJson } from './formats.js';
-import { criticalFirst } from './notice-text.js';
-import { createNotificationsClient, NOT_ENABLED, readWatcher } from './stored-watcher.js';
-import { FAILURE_PATHS, NOTIFICATIONS, readVariable } from './variables.js';
-import { WATCHER_TASK } from './watcher-job.js';
+import { createNotificationsClient } from './notifications-client.js';
 
 type Failure = Readonly<Record<string, string | undefined>> | null;
 

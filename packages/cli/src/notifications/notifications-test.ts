@@ -1,6 +1,7 @@
+import { NOT_ENABLED, readWatcher } from '@steppe/operations/alerts/internal';
 import { oneLine } from '@steppe/values/internal';
 import { CLIENT_FLAGS, defineCommand } from '../shared/command.js';
-import { createNotificationsClient, NOT_ENABLED, readWatcher } from './stored-watcher.js';
+import { createNotificationsClient } from './notifications-client.js';
 import { sendWatcherProgram, tryDelivery } from './try-delivery.js';
 
 export const notificationsTest = defineCommand({

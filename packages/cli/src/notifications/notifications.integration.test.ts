@@ -1,10 +1,9 @@
 import { describe, expect, jest, test } from '@jest/globals';
 import type { ApiClient, Job, JobInput } from '@steppe/api';
+import { JobState, NOTIFICATIONS, readSettings, writeSettings } from '@steppe/operations/alerts/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { Shop } from '../testing/shop.js';
-import { JobState } from './job-state.js';
 import { WATCHER_PROGRAM } from './try-delivery.js';
-import { NOTIFICATIONS, readSettings, writeSettings } from './variables.js';
 
 const ENABLE = 'notifications enable -webhook=https://hook.example/sesame';
 const OWN = { id: NOTIFICATIONS, namespace: NOTIFICATIONS };

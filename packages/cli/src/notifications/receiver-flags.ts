@@ -1,9 +1,8 @@
+import { FORMAT_NAMES, type Receiver } from '@steppe/operations/alerts/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { readSecret } from '../shared/read-input.js';
-import type { Receiver } from './delivery.js';
-import { FORMAT_NAMES } from './formats.js';
 
 export const RECEIVER_FLAGS = {
   webhook: { kind: 'string', value: 'url', usage: 'address that gets the messages; default STEPPE_WEBHOOK' },

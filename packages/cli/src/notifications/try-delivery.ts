@@ -1,12 +1,18 @@
 // What counts is whether a node reaches the receiver, so the test message comes from a short job there.
 import type { ApiClient } from '@steppe/api';
 import { listProgram, runTrial, sendProgram, type ShippedProgram } from '@steppe/apps/internal';
+import {
+  DELIVERED,
+  hostOf,
+  settingsPath,
+  TRIAL_JOB,
+  trialJob,
+  writeSettings,
+  type Settings,
+} from '@steppe/operations/alerts/internal';
 import { oneLine } from '@steppe/values/internal';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { hostOf } from './delivery.js';
-import { DELIVERED, settingsPath, TRIAL_JOB, writeSettings, type Settings } from './variables.js';
-import { trialJob } from './watcher-job.js';
 
 export interface Trial {
   readonly client: ApiClient;

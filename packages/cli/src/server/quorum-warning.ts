@@ -1,5 +1,5 @@
 import type { AgentMember } from '@steppe/api';
-import { isAlive, needQuorum } from '../doctor/checks/quorum.js';
+import { isAlive, needQuorum } from '@steppe/operations/diagnosis/internal';
 
 interface Region {
   /** The servers of the member's region, before it is marked as left. */

@@ -1,11 +1,17 @@
 import { findUndecodableTlsFiles, lacksClusterKey, NO_CLUSTER_KEY, staysAlone } from '@steppe/agent-core/internal';
 import { createClient } from '@steppe/api/node';
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
+import {
+  askLocalVersion,
+  isFromSetup,
+  localConnection,
+  roleOf,
+  SYSTEM_DIRECTORY,
+  type Installation,
+} from '@steppe/operations/diagnosis/internal';
 import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
 import { dirname, resolve } from 'node:path';
-import { isFromSetup, roleOf, SYSTEM_DIRECTORY, type Installation } from '../doctor/facts/installations.js';
-import { askLocalVersion, localConnection } from '../doctor/facts/local-agent.js';
 
 /** What the new version makes of an agent's configuration and extensions. */
 export interface AgentCheck {

@@ -1,9 +1,9 @@
 import { UnexpectedResponse } from '@steppe/api';
 import { versionRefusal } from '@steppe/domain/internal';
+import { findInstallations, roleOf } from '@steppe/operations/diagnosis/internal';
 import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, startMachine, type SetupHost } from '@steppe/setup/internal';
 import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { findInstallations, roleOf } from '../doctor/facts/installations.js';
 import type { CliIo } from '../shared/cli-io.js';
 import {
   CLIENT_FLAGS,

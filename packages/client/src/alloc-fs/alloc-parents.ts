@@ -6,9 +6,12 @@ import { recordsRoot } from './records.js';
 export const PARENT_MODE = 0o711;
 
 export interface AllocParentsOptions {
-  /** Another directory with allocations. They stay there, because their processes, mounts and containers know the paths. */
+  /**
+   * A second directory with allocations. They stay there, because their processes, mounts and containers know the
+   * paths.
+   */
   readonly other?: string | undefined;
-  /** A directory in which Nomad may have left allocations. Those are neither listed nor removed. */
+  /** A directory in which Nomad may have left allocations. The agent neither lists nor removes Nomad's. */
   readonly sharedWithNomad?: string | undefined;
 }
 

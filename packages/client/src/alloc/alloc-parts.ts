@@ -29,7 +29,7 @@ export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
   readonly hooks?: readonly AllocationHook[];
   readonly directories: AllocDirs;
   readonly networks: NodeNetworks;
-  /** Without it, private ports are like any others. */
+  /** Closes private ports. If it is absent, they are treated like any other port. */
   readonly privatePorts?: PrivatePorts | undefined;
   /** Reads files of the node. */
   readonly read: TextReader;
@@ -37,7 +37,7 @@ export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Readonly<Record<string, string>>;
-  /** The same for a run of an earlier release; default: `host`. */
+  /** Replaces `host` for a task that an earlier release has started. Default: `host`. */
   readonly formerHost?: Readonly<Record<string, string>>;
   /** The parent cgroup of all tasks; default `nomad.slice`. */
   readonly parentCgroup?: string | undefined;

@@ -21,7 +21,7 @@ export interface WatchedAllocations {
     changed: readonly AssignedAllocation[],
     deleted?: readonly string[],
   ): void;
-  /** Tells whether the ingress belongs on the node. */
+  /** Reports whether the servers want the ingress on this node. */
   expectIngress?(isExpected: boolean): void;
 }
 

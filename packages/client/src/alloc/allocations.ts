@@ -33,7 +33,7 @@ export interface AllocationsOptions {
 
 export interface AllocationsDeps extends NodeDeps, Pick<AllocRunnerDeps, 'boot'> {
   readonly store: AllocStore;
-  /** Without it, the ports of the ingress are like any others. */
+  /** Guards the ports of the ingress. If it is absent, they are treated like any other port. */
   readonly ingressPorts?: IngressPorts;
   readonly csi?: Pick<CsiService, 'release'> | undefined;
   /** Without them, only predecessors on this node are waited for and hand over their disks. */

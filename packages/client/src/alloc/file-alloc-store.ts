@@ -68,7 +68,8 @@ export class FileAllocStore implements AllocStore {
     if (this.#uncopied.has(id)) await this.#keepCopy(id);
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
-    // A task's start asks for a save only to wait for the earlier ones. Reading the file lets a save still repair it.
+    // A starting task saves an unchanged record only to wait for earlier saves, so the write can be skipped. The file
+    // is read first, so that a save still repairs a damaged one.
     if (this.#flushed.get(id) === text.length && hasContent(file, text)) return;
     this.#flushed.delete(id);
     // Each task start waits for several of these writes, and blocks on this disk anyway.

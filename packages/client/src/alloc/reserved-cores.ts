@@ -21,7 +21,7 @@ export function withCores(resources: TaskResources, allocation: Allocation, task
 export interface SharedCoresDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   readonly node: () => Pick<NodeRegistration, 'resources'>;
-  /** Those that have not ended. */
+  /** The allocations that have not ended. */
   readonly allocations: () => readonly Allocation[];
 }
 

@@ -30,7 +30,7 @@ export interface TaskStartsDeps {
   readonly node: () => NodeRegistration;
   /** Part of the agent's environment that tasks may see. */
   readonly host: Variables;
-  /** The same for a run of an earlier release; default: `host`. */
+  /** Replaces `host` for a task that an earlier release has started. Default: `host`. */
   readonly formerHost?: Variables;
   readonly recordOf: (task: string) => TaskRecord | undefined;
   /** The parent cgroup of all tasks; default `nomad.slice`. */
@@ -95,7 +95,11 @@ export class TaskStarts {
     return taskAbilities(this.#deps.drivers.get(task.driver), task, this.#deps.recordOf(task.name)?.handle);
   }
 
-  /** @param added - variables that replace those of the job @param isFinal - whether the task will start with the result */
+  /**
+   * Builds what a driver needs to start a task.
+   * @param added - variables that replace those of the job
+   * @param isFinal - whether the task will start with the result
+   */
   async build(name: string, added: Variables = {}, references: Variables = {}, isFinal = false): Promise<TaskStart> {
     const { assigned, directories: disk, network, node } = this.#deps;
     const { allocation, job } = assigned();

@@ -77,7 +77,7 @@ export const clientModule = new ContainerModule(({ bind }) => {
   provide(bind(DefaultClientRuntime), { parts: Parts }, ({ parts }) => new ClientRuntimeImpl(parts));
   bind(ClientRuntime).toService(DefaultClientRuntime);
   bind(Startable).toService(DefaultClientRuntime);
-  // Resolves its services only when it is asked, because a program may have removed the built-in driver.
+  // The probe resolves its services only when it is called, because a program may have removed the built-in driver.
   bind(IsolationProbe).toDynamicValue((context) => ({
     findGaps: async () =>
       findNodeGaps({

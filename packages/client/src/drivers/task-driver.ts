@@ -43,8 +43,8 @@ export interface TaskStart {
   /** Called while a task is recovered, if the driver cannot read one of its records. The driver keeps a copy. */
   readonly onUnreadableRecord?: ((file: string) => void) | undefined;
   /**
-   * Set for the tasks of the ingress. A driver calls it just before it creates the process, and runs that with the
-   * resulting group ID, if there is one. @internal
+   * Only the tasks of the ingress have this function. A driver calls it just before it creates the process, and runs
+   * the process with the returned group ID, if there is one. @internal
    */
   readonly takeGroupId?: () => Promise<number | undefined>;
 }
@@ -203,9 +203,9 @@ export interface TaskDriver extends Contribution {
   /** Default: {@link PLAIN_DRIVER}. */
   readonly abilities?: DriverAbilities;
   /**
-   * For drivers whose abilities depend on the task; `undefined` stands for `abilities`.
+   * Returns the abilities for one task, if they depend on the task. The result `undefined` stands for `abilities`.
    * @param config - the driver settings as the job has them: neither checked nor interpolated
-   * @param handle - that of the task's current run, which may be older than the node's settings
+   * @param handle - the handle of the task's current run, which may be older than the node's settings
    */
   abilitiesFor?(config: Readonly<Record<string, unknown>>, handle?: RunningTask['handle']): DriverAbilities | undefined;
   /**

@@ -217,7 +217,8 @@ export class AllocFiles {
   }
 
   /**
-   * Lends a path to a socket on which a task listens. A task cannot make it lead out of the allocation.
+   * Calls `action` with a path to a socket on which a task listens. The task cannot redirect that path out of its
+   * allocation.
    * @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND
    */
   async withSocket<T>(path: string, action: (socketPath: string) => Promise<T>): Promise<T> {

@@ -10,7 +10,10 @@ export interface FileFrame {
   readonly data: Buffer;
   /** Event on the file, in Nomad's wording; empty for data. */
   readonly fileEvent: '' | 'file deleted' | 'file truncated';
-  /** The second in which the data was written, Unix milliseconds. Only in logs, on request, and where it is known. */
+  /**
+   * The second in which the data was written, in Unix milliseconds. Only logs have it, on request and where it is
+   * known.
+   */
   readonly timeMs?: number;
 }
 

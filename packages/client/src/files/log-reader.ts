@@ -21,7 +21,7 @@ export interface LogQuery {
   readonly from?: FilePosition;
   /** Whether to wait for more at the end; default false. */
   readonly follow?: boolean;
-  /** Whether frames have `timeMs`, and end where that changes; default false. */
+  /** Whether frames have `timeMs`, and are split where it changes; default false. */
   readonly timestamps?: boolean;
 }
 

@@ -1,6 +1,6 @@
-// When the output in a task's log files was written. Each log file has a file of times among the task's records, which
-// no task can reach. It is a list of spans in ascending order: three unsigned 32-bit integers in little-endian order,
-// for the offset of the first byte, the offset after the last byte, and the Unix second. Other bytes have no known time.
+// The timestamps of a task's output. Each log file has a file of times among the task's records, which no task can
+// reach. That file lists spans in ascending order. A span is three unsigned 32-bit integers in little-endian order: the
+// offset of the first byte, the offset after the last byte, and the Unix second. Other bytes have no known time.
 import { open, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { FileFrame } from './file-frames.js';
@@ -15,10 +15,10 @@ export const SPAN_BYTES = 12;
 export const TIMES_SUFFIX = '.times';
 const SPANS_PER_READ = 1_024;
 
-/** @param logFile - its name, such as `web.stdout.0` */
+/** @param logFile - the name of a log file, such as `web.stdout.0` */
 export const timesPath = (records: string, logFile: string): string => join(records, logFile + TIMES_SUFFIX);
 
-/** @throws RangeError beyond 4 GiB */
+/** @throws RangeError for an offset beyond 4 GiB */
 export function encodeSpan({ start, end, second }: TimeSpan): Buffer {
   const bytes = Buffer.allocUnsafe(SPAN_BYTES);
   bytes.writeUInt32LE(start, 0);
@@ -33,7 +33,7 @@ export const decodeSpan = (bytes: Buffer, at = 0): TimeSpan => ({
   second: bytes.readUInt32LE(at + 8),
 });
 
-/** Splits a frame where its time changes. @param path - of the times of its file */
+/** Splits a frame where its time changes. @param path - the file with the times of the frame's log file */
 export async function* splitByTime(frame: FileFrame, path: string): AsyncGenerator<FileFrame> {
   const { offset, data } = frame;
   if (data.length === 0) return yield frame;
@@ -44,7 +44,7 @@ export async function* splitByTime(frame: FileFrame, path: string): AsyncGenerat
     data: data.subarray(from - offset, to - offset),
   });
   let at = offset;
-  // Output is worth more than its times.
+  // If the times cannot be read, the output is sent without them.
   for (const span of await readSpans(path, offset, end).catch(() => [])) {
     const [from, to] = [Math.max(at, span.start), Math.min(end, span.end)];
     if (from >= to) continue;

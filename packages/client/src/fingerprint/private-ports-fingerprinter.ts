@@ -11,7 +11,7 @@ import type { Fingerprint, Fingerprinter } from './fingerprinter.js';
 
 const INTERVAL_MS = 10_000;
 
-/** Whether the node enforces private ports, and the addresses from which it may connect to those of other nodes. */
+/** Reports whether the node enforces private ports, and the addresses from which it may connect to other nodes. */
 export class PrivatePortsFingerprinter implements Fingerprinter {
   readonly name = reservedName('private_ports');
   readonly #clock: Clock;
@@ -27,7 +27,10 @@ export class PrivatePortsFingerprinter implements Fingerprinter {
     return { attributes: { [PRIVATE_PORTS_ATTRIBUTE]: problem, ...attributes } };
   }
 
-  /** IPv6 addresses and tunnels often appear after the agent has started, and temporary addresses change daily. */
+  /**
+   * Polls the addresses, because IPv6 and tunnels often appear after the agent's start, and temporary ones change
+   * daily.
+   */
   follow(found: (fingerprint: Fingerprint) => void, { signal }: { readonly signal: AbortSignal }): Promise<void> {
     const round = async (): Promise<void> => {
       if (JSON.stringify(readAddresses()) !== this.#seen) found(await this.#listAddresses());
@@ -36,7 +39,9 @@ export class PrivatePortsFingerprinter implements Fingerprinter {
     return new Duty(options, { clock: this.#clock }).runUntil(signal);
   }
 
-  /** Many nodes have the same addresses on their bridges. The node's main address is known even if it is on one. */
+  /**
+   * Leaves out bridges, whose addresses are the same on many nodes. The servers know the node's main address anyway.
+   */
   async #listAddresses(): Promise<Fingerprint> {
     const all = readAddresses();
     this.#seen = JSON.stringify(all);

@@ -23,7 +23,7 @@ export type LeftoverAction = 'keep' | 'stop' | 'remove';
 export class Leftovers {
   readonly #deps: LeftoversDeps;
   readonly #ids = new Set<string>();
-  /** Those whose tasks have been stopped. */
+  /** The allocations whose tasks have been stopped. */
   readonly #stopped = new Set<string>();
   #isSwept = false;
   #isStopped = false;

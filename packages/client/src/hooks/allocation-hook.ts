@@ -231,8 +231,9 @@ export interface TaskHookContext {
    */
   rollingRestart(cause: UntimedEvent, options?: RollingRestartOptions): Promise<'queued' | 'restarted'>;
   /**
-   * Restarts an unhealthy task in the turn of its allocation, unless it is no longer due by then. No restart policy applies.
-   * @param isDue - learns whether the turn is one that the servers give
+   * Restarts an unhealthy task once its allocation has a restart slot, if the restart is still due then. No restart
+   * policy applies.
+   * @param isDue - its argument is false if the restart would go ahead without a slot from the servers
    * @returns whether the restart has begun @internal
    */
   restartInTurn(cause: UntimedEvent, isDue: (isGranted: boolean) => boolean): Promise<boolean>;

@@ -26,7 +26,7 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
       const input = { ...allocation.current(), task };
       const problem = volumeProblem(input, deps.drivers.get(task.driver));
       if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
-      // The node may not have noticed it yet, and a container engine can create what is missing.
+      // The node may not have noticed a missing volume yet, and a container engine would create an empty directory.
       for (const { source } of taskMounts(input)) {
         if (await deps.lacksVolume?.(source))
           throw hookFailure(

@@ -11,8 +11,9 @@ export const DEFAULT_ALLOWED: ReadonlySet<string> = new Set(
 const isAgentSetting = (name: string): boolean => name === 'NODE_OPTIONS' || /^(NOMAD|STEPPE)_/.test(name);
 
 /**
- * Returns the part of the agent's environment that tasks may see: no credentials, and nothing that is meant for the agent itself.
- * @param denied - `env.denylist`, which only takes away
+ * Returns the part of the agent's environment that tasks may see: no credentials, and nothing that is meant for the
+ * agent itself.
+ * @param denied - `env.denylist`, which only removes variables
  * @param allowed - `env.allowlist`, in which a wildcard matches no credentials; default: what programs need to run
  */
 export function visibleHostEnvironment(

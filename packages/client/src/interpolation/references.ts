@@ -76,10 +76,10 @@ export function unresolvedInConfig(config: unknown, resolve: Resolve): string | 
   return undefined;
 }
 
-/** A number, as in `${1}`, is the group of a regular expression. */
+/** Excludes a number, as in `${1}`, which refers to the group of a regular expression. */
 const isNamed = (part: string): boolean => /^\$\{ *[A-Za-z_]/.test(part);
 
-/** Leaves the values out, because they may look like references. */
+/** Resolves each known name to an empty string, because its real value may look like a reference. */
 const blanking =
   (resolve: Resolve): Resolve =>
   (name) =>

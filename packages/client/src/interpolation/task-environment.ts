@@ -25,7 +25,7 @@ export interface TaskEnvironmentInput extends GroupInput {
   readonly added?: Readonly<Record<string, string>>;
   /** Values that only `env` and the driver settings can refer to, such as secrets; default: none. */
   readonly references?: Variables;
-  /** Whether the task will start with this environment, so that it must not take a reference for a value; default false. */
+  /** Whether the task will start with this environment, so that an unresolved reference is an error; default false. */
   readonly isFinal?: boolean;
 }
 

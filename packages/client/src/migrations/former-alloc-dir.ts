@@ -1,7 +1,7 @@
 import { AllocParents, PARENT_MODE } from '../alloc-fs/alloc-parents.js';
 import { Directory, hasCode, using } from '../alloc-fs/directory.js';
 
-/** Never exists. */
+/** The name of an entry that never exists, so that renaming it changes nothing. */
 const PROBE = '.steppe-probe';
 
 export interface ChosenParents {
@@ -25,7 +25,7 @@ export function chooseAllocParents(wanted: string, former: string): ChosenParent
   return { parents: new AllocParents(current, { other, sharedWithNomad }), isHeldBack };
 }
 
-/** Whether entries can be renamed from one directory to the other, which is created. */
+/** Finds out whether entries can be renamed from one directory to the other. It creates the target directory. */
 function relationOf(from: string, to: string): 'same directory' | 'same mount' | 'apart' {
   try {
     return using(Directory.open(from), (source) =>
@@ -40,7 +40,10 @@ function relationOf(from: string, to: string): 'same directory' | 'same mount' |
   }
 }
 
-/** Bind mounts of one file system have the same device. Linux compares the mounts before it looks for the entry. */
+/**
+ * Tries a rename, because bind mounts of one file system have the same device number. Linux compares the mounts before
+ * it looks for the entry.
+ */
 function crossesMounts(source: Directory, target: Directory): boolean {
   try {
     source.rename(PROBE, target, PROBE);

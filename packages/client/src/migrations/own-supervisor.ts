@@ -37,7 +37,8 @@ export async function awaitOwnSupervisor(
 }
 
 /**
- * Finds such tasks, by task directory. They may have no record if their agent was killed before writing one.
+ * Finds the tasks with a supervisor of their own, by task directory. They may have no record if their agent was killed
+ * before writing one.
  */
 export function findOwnSupervisors(): ReadonlyMap<string, OwnSupervisorRun> {
   const pids = listProcesses();

@@ -91,8 +91,9 @@ export class RollingRestart implements AttachedHook {
   }
 
   /**
-   * Begins the restart of an unhealthy task once the allocation has a slot. The wait is not stored, because the next agent
-   * judges the task anew. @returns whether it was still due by then
+   * Begins the restart of an unhealthy task once the allocation has a slot. The wait is not stored, because the next
+   * agent checks the task's health again.
+   * @returns whether the restart was still due, and has begun
    */
   async takeTurn(begin: () => void, isDue: (isGranted: boolean) => boolean): Promise<boolean> {
     const { signal } = this.#end;

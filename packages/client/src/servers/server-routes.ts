@@ -1,22 +1,22 @@
 import type { Clock } from '@steppe/runtime';
 
-/** The outer addresses of servers, by their inner ones. */
+/** The outer address of each server, by its inner address. */
 export type OuterServers = Readonly<Record<string, string>>;
 
 interface Route {
   readonly outer: string;
-  /** `undefined` if neither address has answered yet. */
+  /** The address that has answered, or `undefined` if neither has. */
   readonly address: Promise<string | undefined>;
-  /** On the monotonic clock. */
-  readonly askedMs: number;
+  /** When the server was last probed, on the monotonic clock. */
+  readonly probedAtMs: number;
 }
 
-const ASK_AGAIN_MS = 60_000;
+const PROBE_INTERVAL_MS = 60_000;
 
-/** Chooses for each server with two addresses the one that this node reaches. The inner one is preferred. */
+/** Chooses which of a server's two addresses this node uses. It prefers the inner address if that answers. */
 export class ServerRoutes {
   readonly #clock: Clock;
-  /** By inner address. */
+  /** The routes by inner address. */
   #routes = new Map<string, Route>();
 
   constructor({ clock }: { readonly clock: Clock }) {
@@ -24,8 +24,8 @@ export class ServerRoutes {
   }
 
   /**
-   * Asks a server when it is new, and again only while the node works through an outer address.
-   * @param working - the address that has answered last
+   * Probes a server when it is new, and again only while the node is connected through an outer address.
+   * `working` is the address that has answered last.
    * @returns one address for each server
    */
   choose(
@@ -44,8 +44,8 @@ export class ServerRoutes {
       if (outer === undefined) return inner;
       const known = this.#routes.get(inner) ?? before.get(inner);
       const earlier = known?.outer === outer ? known : undefined;
-      const isCurrent = earlier !== undefined && (!isOutside || nowMs < earlier.askedMs + ASK_AGAIN_MS);
-      const route = isCurrent ? earlier : { outer, address: find(inner, outer, earlier), askedMs: nowMs };
+      const isCurrent = earlier !== undefined && (!isOutside || nowMs < earlier.probedAtMs + PROBE_INTERVAL_MS);
+      const route = isCurrent ? earlier : { outer, address: find(inner, outer, earlier), probedAtMs: nowMs };
       this.#routes.set(inner, route);
       return (await route.address) ?? (isOutside ? outer : inner);
     });

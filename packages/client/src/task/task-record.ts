@@ -6,7 +6,7 @@ export const TASK_RECORD = fields({
   state: plainSchema(TASK_STATE_WIRE),
   /** Lets the driver find the running task again. */
   handle: v.exactOptional(record(v.unknown())),
-  /** Absent if an earlier release started the run; see `migrations/inherited-variables.ts`. */
+  /** This field is absent if an earlier release started the run; see `migrations/inherited-variables.ts`. */
   hasAllowlist: v.exactOptional(v.boolean()),
   /** Handle of the latest run whose end has been handled. */
   before: v.exactOptional(record(v.unknown())),

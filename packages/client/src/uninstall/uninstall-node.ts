@@ -43,7 +43,7 @@ export async function uninstallNode(node: StoppedNode, clock: Clock): Promise<re
 async function releaseIngressPorts({ id, stateDir }: StoppedNode): Promise<void> {
   if (stateDir === undefined) return;
   const { ports, reserved } = await readPortRecord(join(stateDir, PORT_RECORD));
-  // Where these fail, the agent could not guard the ports either.
+  // Failures are ignored, because an agent on such a machine could not guard the ports either.
   if (ports.length > 0)
     await Promise.allSettled([loadBindFilter(id, { ports: [], passes: [] }), reserveSourcePorts([], reserved)]);
 }

@@ -11,7 +11,7 @@ import { readRecordFile } from '../host/record-file.js';
 export interface DirectoryWatchDeps {
   /** The volumes to watch, by name. */
   readonly volumes: () => Readonly<Record<string, HostVolume>>;
-  /** Records which volumes are mount points. Default: that is kept in memory. */
+  /** The file that records which volumes are mount points. By default, they are remembered only in memory. */
   readonly file?: string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -19,7 +19,7 @@ export interface DirectoryWatchDeps {
 
 const INTERVAL_MS = 15_000;
 
-/** Whether nothing is at a path; `undefined` if that cannot be told, as on a mount that hangs. Never rejects. */
+/** Whether nothing exists at a path; `undefined` if that is unknown, as on a mount that hangs. Never rejects. */
 export async function isMissing(path: string): Promise<boolean | undefined> {
   try {
     await requireMounts(path);
@@ -70,7 +70,7 @@ export class DirectoryWatch {
     return false;
   }
 
-  /** Never rejects. @returns whether a directory has vanished or returned */
+  /** Checks all directories once, and never rejects. @returns whether one has vanished or returned */
   async check(): Promise<boolean> {
     const { logger, volumes } = this.#deps;
     const missingPaths = new Set<string>();
@@ -99,7 +99,7 @@ export class DirectoryWatch {
 }
 
 async function readPaths(file: string | undefined): Promise<Set<string>> {
-  // Without the record, the node learns its mount points anew.
+  // If the record is unreadable, the node learns its mount points again.
   const stored = file && (await readRecordFile(file).catch(() => undefined));
   return new Set(tryDecodeValue(v.array(v.string()), stored));
 }

@@ -14,7 +14,7 @@ export interface OfferedVolumesDeps {
   readonly logger: Logger;
 }
 
-/** Servers cut a node's status description at 512 characters, and it has other parts. */
+/** The list of names is cut here, because servers limit the whole status description of a node to 512 characters. */
 const MAX_NAMES_LENGTH = 80;
 
 /** Decides which static and dynamic host volumes a node offers, and describes those that have lost their directories. */
@@ -23,20 +23,20 @@ export class OfferedVolumes {
   readonly #dynamic: OfferedVolumesDeps['volumes'];
   readonly #watch: DirectoryWatch;
 
-  /** @param configured - those of the node's configuration */
+  /** @param configured - the static volumes of the node's configuration */
   constructor(configured: Volumes, { volumes, ...deps }: OfferedVolumesDeps) {
     this.#configured = configured;
     this.#dynamic = volumes;
     this.#watch = new DirectoryWatch({ ...deps, volumes: () => this.#all });
   }
 
-  /** By name. */
+  /** The volumes whose directories exist, by name. */
   get offered(): Volumes {
     const missing = new Set(this.#watch.missing);
     return Object.fromEntries(Object.entries(this.#all).filter(([name]) => !missing.has(name)));
   }
 
-  /** Parts of the node's status description. */
+  /** What the node's status description says about missing volumes. */
   get notices(): readonly string[] {
     const names = [...this.#watch.missing, ...(this.#dynamic?.missing ?? [])];
     if (names.length === 0) return [];
@@ -51,7 +51,7 @@ export class OfferedVolumes {
     return this.#watch.lacks(path);
   }
 
-  /** Call it before the first registration. */
+  /** Restores and checks the volumes. Call it before the first registration. */
   async start(): Promise<void> {
     await this.#dynamic?.restore();
     await this.#watch.check();

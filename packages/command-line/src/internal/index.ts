@@ -3,3 +3,4 @@
  * @packageDocumentation
  */
 export { PROGRAM_FLAGS } from '../program/program-flags.js';
+export { formatSpan } from '../text/format-span.js';

@@ -165,7 +165,6 @@ export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.j
 export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
-export { certificatePath, ISSUED_PREFIX, OWN_PREFIX, shortDigest } from '../apps/certificate-paths.js';
 export { BACKUPS_NAMESPACE, isOwnNamespace, needsExactRule, NOTIFICATIONS_NAMESPACE } from '../apps/own-namespaces.js';
 export { INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
@@ -180,52 +179,16 @@ export {
 export { distinctCapabilities, DYNAMIC_VOLUME_WIRE } from '../volume/dynamic-volume.js';
 export { parseAppVolume } from '../volume/app-volume-name.js';
 export {
-  DEFAULT_SHARE,
-  NAMESPACE_TERMS,
-  termsOf,
-  TRUSTS,
-  type NamespaceTerms,
-} from '../job/ingress-terms.js';
-export {
-  appPart,
-  combineUse,
-  definitionInTag,
-  describeExcess,
-  domainPart,
-  hostsInRule,
-  instancePart,
-  isWithin,
-  limitOfShare,
-  NO_USE,
-  routedAppTags,
-  sumOfUse,
-  UseTally,
-  type IngressUse,
-  type RoutedPart,
-} from '../job/ingress-use.js';
-export {
   domainsInTags,
   domainsOfJob,
+  enablesTraefik,
   hostsInTags,
-  INGRESS_META,
   isRoutedJob,
   isRouteTag,
   isTraefikTag,
   servicesOfGroup,
   tagsOfJob,
 } from '../job/ingress.js';
-export {
-  confineTags,
-  enablesTraefik,
-  privateNameOf,
-  type ConfinedTags,
-  type Router,
-} from '../ingress-tags/confine-tags.js';
-export { DefinitionGraph } from '../ingress-tags/definition-graph.js';
-export { fieldsAtInstance, isTrusted, qualifiedNameOf, type Definition } from '../ingress-tags/definition.js';
-export { ingressTagProblems } from '../ingress-tags/job-problems.js';
-export { costBudgetOf, OVER_BUDGET } from '../ingress-tags/load.js';
-export type { Matcher } from '../ingress-tags/rule.js';
 export { staticPortsOf } from '../job/static-ports.js';
 export { DEFAULT_NAMESPACE, encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';
@@ -313,3 +276,4 @@ export { encodeAllocation } from '../wire/allocation.js';
 export { encodeTimestamp, GO_ZERO_TIME_MS } from '../wire/timestamp.js';
 export { anyMap, textList, textMap, unixNanoseconds, wireSchema } from '../wire/wire-schema.js';
 export { hostNetworkProblems } from '../job/checks/host-network.js';
+export { parseDuration } from '../job/document/durations.js';

@@ -3,14 +3,14 @@ import type { Job } from './job.js';
 import type { Service } from './service.js';
 import type { TaskGroup } from './task-group.js';
 
-/** The key in the meta of the ingress whose value is its settings, as JSON. */
-export const INGRESS_META = 'steppe_ingress';
-
 /** Whether `steppe deploy` has written the tag of a service, to route the domains of an app. */
 export const isRouteTag = (tag: string): boolean =>
   /^traefik\.http\.(?:routers|middlewares|services)\.steppe_/.test(tag);
 
 export const isTraefikTag = (tag: string): boolean => tag.startsWith('traefik.');
+
+export const enablesTraefik = (tags: readonly string[]): boolean =>
+  tags.some((tag) => /^traefik\.enable *= *true *$/i.test(tag));
 
 /** The host names in the rules among Traefik's tags. */
 export function hostsInTags(tags: readonly string[]): readonly string[] {

@@ -1,5 +1,5 @@
+import { enablesTraefik } from './ingress.js';
 import { isAppService } from '../apps/app-marks.js';
-import { enablesTraefik } from '../ingress-tags/confine-tags.js';
 import { isRouteTag, servicesOfGroup } from './ingress.js';
 import type { Job } from './job.js';
 import type { TaskGroup } from './task-group.js';

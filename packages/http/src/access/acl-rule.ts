@@ -97,3 +97,10 @@ export const anyOf = (namespace: string, operations: readonly string[]): AclChec
   namespace,
   operations,
 });
+
+/** Returns the rule without the checks that only the target agent can run. */
+export function withoutTargetChecks(rule: AclRule): AclRule {
+  const { requires, askedWhereAnswered } = rule;
+  if (askedWhereAnswered === undefined) return rule;
+  return { ...rule, requires: requires.filter((requirement) => !askedWhereAnswered.includes(requirement)) };
+}

@@ -12,7 +12,10 @@ import type { AnyHttpRoute } from '../routing/route.js';
 export interface OriginGuardOptions {
   /** Without ACLs any string is accepted as a token, so tokens prove nothing. */
   readonly aclEnabled: boolean;
-  /** `http_api_response_headers`, for every reply of a route. Its CORS headers name the origins that the operator trusts. */
+  /**
+   * The headers of `http_api_response_headers`, which every reply of a route gets. The CORS headers among them name the
+   * origins that the operator trusts.
+   */
   readonly responseHeaders: ReplyHeaders;
   /** Whether only this machine may use the API, because nothing authenticates callers. Default false. */
   readonly isLocalOnly?: boolean;
@@ -38,7 +41,10 @@ type GuardedRoute = Pick<AnyHttpRoute, 'path' | 'acl' | 'mutates' | 'confidentia
 /** Names that nobody can register in the public DNS: single labels, and those below reserved domains. */
 const PRIVATE_NAME = /^[^.]+\.?$|\.(localhost|localdomain|local|internal|home\.arpa|consul)\.?$/;
 const LOOPBACK = /^(::ffff:)?127\.|^::1$/;
-/** What load balancers, Consul, Vault and other agents need. These routes hold no data, or demand a credential of their own. */
+/**
+ * The routes that stay open to other hosts, because load balancers, Consul, Vault and other agents need them. They hold
+ * no data, or demand a credential of their own.
+ */
 const FOR_ALL_HOSTS: ReadonlySet<string> = new Set([
   '/v1/agent/health',
   '/v1/status/leader',
@@ -53,8 +59,8 @@ const FOR_ALL_HOSTS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Keeps other hosts from an API without authentication, and protects against cross-site request forgery and DNS rebinding. Without a token, a page of another origin can neither
- * change anything nor read confidential data.
+ * Keeps other hosts away from an API without authentication, and protects against cross-site request forgery and DNS
+ * rebinding. Without a token, a page of another origin can neither change anything nor read confidential data.
  */
 export class OriginGuard {
   readonly #options: OriginGuardOptions;
@@ -72,7 +78,7 @@ export class OriginGuard {
   /** The error to reject a request with; `undefined` if it may proceed. */
   check(request: BrowserRequest, route: GuardedRoute, call: Pick<ApiCall, 'token'>): StatusError | undefined {
     const { headers, method } = request;
-    if (this.#isStranger(request) && !FOR_ALL_HOSTS.has(route.path)) return apiError('OTHER_HOST_REFUSED');
+    if (this.#isUntrustedHost(request) && !FOR_ALL_HOSTS.has(route.path)) return apiError('OTHER_HOST_REFUSED');
     if (!isFromBrowser(headers) || (this.#options.aclEnabled && call.token !== undefined)) return undefined;
     const reads = isRead(route, method);
     const isPublic = reads && route.confidential !== true;
@@ -81,7 +87,7 @@ export class OriginGuard {
     return apiError('ORIGIN_REFUSED');
   }
 
-  #isStranger({ socket }: BrowserRequest): boolean {
+  #isUntrustedHost({ socket }: BrowserRequest): boolean {
     const { isLocalOnly = false, verifiesClients } = this.#options;
     if (!isLocalOnly || isLocalPeer(socket)) return false;
     // A TCP socket loses its addresses when it closes.
@@ -126,7 +132,7 @@ export function hasAmbientToken({ headers, rawHeaders }: IncomingMessage, respon
   );
 }
 
-/** `none`: the user has typed the address. */
+/** Reads `Sec-Fetch-Site`, whose value `none` means that the user has typed the address. */
 const isOwnSite = (site: string | undefined): boolean => site === 'same-origin' || site === 'none';
 
 /**
@@ -170,7 +176,7 @@ function isSameOrigin(request: BrowserRequest, { mutates }: GuardedRoute): boole
 
 const urlOf = (text: string): URL | undefined => (URL.canParse(text) ? new URL(text) : undefined);
 
-/** Proxies may spell out the default port, which URLs omit. */
+/** Whether a URL has this host and port. A proxy may spell out the default port, which URLs omit. */
 export function hasHost(url: string | undefined, host: string | undefined): boolean {
   const parsed = url === undefined ? undefined : urlOf(url);
   if (parsed === undefined || host === undefined) return false;

@@ -1,16 +1,17 @@
 import { LRUCache } from '@steppe/values/internal';
 import type { Sender } from './sender.js';
 
-/** Fewer may be people who press Ctrl-C, or a probe with a short timeout. */
-const MIN_GAVE_UP = 8;
+/** This many abandoned requests indicate a flood. Fewer may come from people who press Ctrl-C, or from a probe. */
+const MIN_ABANDONED = 8;
+/** Limits the memory. The senders that were marked or looked up least recently are forgotten. */
 const MAX_SENDERS = 10_000;
 
-/** Remembers which senders send more than the server can do. */
+/** Remembers which senders send more requests than the server can handle. */
 export class Floods {
-  /** By token, or else by address. */
-  readonly #gaveUp = new Map<string, number>();
+  /** Counts the abandoned requests by the label of their sender. */
+  readonly #abandoned = new Map<string, number>();
   readonly #untilMs = new LRUCache<string, number>({ max: MAX_SENDERS });
-  /** Spares the look-up while nobody floods. */
+  /** When the last flood expires. It saves the lookup in `#untilMs` while nobody floods. */
   #latestMs = Number.NEGATIVE_INFINITY;
 
   has(sender: Sender, nowMs: number): boolean {
@@ -22,25 +23,25 @@ export class Floods {
     this.#latestMs = untilMs;
   }
 
-  /** Counts a caller that has left after a long wait. */
-  noteGaveUp({ label }: Sender): void {
-    this.#gaveUp.set(label, Math.min(2 * MIN_GAVE_UP, (this.#gaveUp.get(label) ?? 0) + 1));
+  /** Counts a request whose caller has disconnected after a long wait. The count is capped, so that it decays soon. */
+  countAbandoned({ label }: Sender): void {
+    this.#abandoned.set(label, Math.min(2 * MIN_ABANDONED, (this.#abandoned.get(label) ?? 0) + 1));
   }
 
-  areGivingUp({ label }: Sender): boolean {
-    return (this.#gaveUp.get(label) ?? 0) >= MIN_GAVE_UP;
+  hasManyAbandoned({ label }: Sender): boolean {
+    return (this.#abandoned.get(label) ?? 0) >= MIN_ABANDONED;
   }
 
-  /** Forgets one caller that gave up for each sender. */
-  age(): void {
-    for (const [label, count] of this.#gaveUp) {
-      if (count > 1) this.#gaveUp.set(label, count - 1);
-      else this.#gaveUp.delete(label);
+  /** Lowers each sender's count of abandoned requests by one. */
+  decay(): void {
+    for (const [label, count] of this.#abandoned) {
+      if (count > 1) this.#abandoned.set(label, count - 1);
+      else this.#abandoned.delete(label);
     }
   }
 
-  forgetGaveUp(): void {
-    this.#gaveUp.clear();
+  resetAbandoned(): void {
+    this.#abandoned.clear();
   }
 }
 

@@ -18,11 +18,11 @@ interface Period {
 
 /** The warning lasts this long after the last refusal, so that a probe or an operator sees it. */
 const QUIET_MS = 30_000;
-/** Then the counts begin again, so that they name who sends most now. */
+/** The counts are reset after this time, so that they show who is sending the most now. */
 const PERIOD_MS = 300_000;
 const MAX_CALLERS = 1_000;
 
-/** Tells operators that requests are refused, and whose: in metrics, in the log, and in a message while it lasts. */
+/** Tells operators whose requests are refused: in metrics, in the log, and in a message while the overload lasts. */
 export class RefusalReport {
   readonly #deps: RefusalReportDeps;
   #period: Period | undefined;

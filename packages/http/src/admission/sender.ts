@@ -2,13 +2,15 @@ import type { ResolvedCaller } from '@steppe/acl';
 import { ACLS_DISABLED_TOKEN, ANONYMOUS_TOKEN, callerLabel } from '@steppe/acl/internal';
 import type { ApiCall } from '../request/api-call.js';
 
-/** Whose share a request uses. */
+/** The source of a request, among which the server divides its capacity. */
 export interface Sender {
-  /** A token, a node, or a job with all its allocations. Callers without a token are one account. */
+  /** Names a token, a node, or a job with all its allocations. All callers without a token share one account. */
   readonly account: string;
-  /** Divides the share of an account. Client agents can forge it, so it must not enlarge one. */
+  /**
+   * The addresses of an account divide its share. Client agents can forge an address, so it must not add to the share.
+   */
   readonly address: string;
-  /** The token, or else the address. Anybody can read it in reports. */
+  /** Names the token, or else the address. It appears in reports that anybody can read, so it holds no secret. */
   readonly label: string;
 }
 
@@ -19,7 +21,7 @@ export function senderOf(
   call: Pick<ApiCall, 'connection' | 'forwardedFor' | 'forwardedBy'>,
 ): Sender {
   const given = call.connection?.remoteAddress ?? call.forwardedFor;
-  // The requests of an agent itself, such as those for templates, must not share the fate of a flood from its machine.
+  // An agent's own requests, such as those for templates, must not be refused because of a flood from its machine.
   const address = given === undefined ? `agent:${call.forwardedBy ?? ''}` : `address:${given}`;
   if (caller === undefined || NOBODY.has(caller.accessorId)) {
     return { account: '', address, label: address };

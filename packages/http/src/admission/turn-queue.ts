@@ -1,33 +1,36 @@
 import type { Sender } from './sender.js';
 
-/** A request that waits for its turn, or has it. */
+/** A request that is waiting or running. */
 export interface Queued {
   readonly sender: Sender;
-  /** When it began to wait, and then when it began to run. */
+  /** When the request began to wait. Once it runs, this is the time of its start. */
   sinceMs: number;
 }
 
 /** The requests of one account from one address. */
-interface Line<Item> {
+interface AddressQueue<Item> {
   running: number;
-  /** Oldest first. */
+  /** The waiting requests, oldest first. */
   readonly waiting: Set<Item>;
 }
 
 interface Account<Item> {
   running: number;
   waiting: number;
-  /** By address. The one that was served last comes last. */
-  readonly lines: Map<string, Line<Item>>;
+  /** The queues by address, with the most recently served one last. */
+  readonly queues: Map<string, AddressQueue<Item>>;
 }
 
-/** Decides whose request runs next. Accounts take turns, and so do the addresses of an account. */
+/** Chooses the next request by round robin: among accounts first, and then among the addresses of an account. */
 export class TurnQueue<Item extends Queued> {
-  /** The one that was served last comes last. */
+  /** The accounts by name, with the most recently served one last. */
   readonly #accounts = new Map<string, Account<Item>>();
   readonly #running = new Set<Item>();
-  /** Running requests that are filed only once one has to wait, because sets and maps would make small requests dearer. */
-  readonly #unfiled: Item[] = [];
+  /**
+   * Running requests that are not yet in `#running` and `#accounts`. They are indexed only once a request has to wait,
+   * because updating sets and maps would cost each small request more CPU time.
+   */
+  readonly #unindexed: Item[] = [];
   #waiting = 0;
 
   get waiting(): number {
@@ -35,14 +38,14 @@ export class TurnQueue<Item extends Queued> {
   }
 
   get runningCount(): number {
-    return this.#running.size + this.#unfiled.length;
+    return this.#running.size + this.#unindexed.length;
   }
 
   isRunning(item: Item): boolean {
-    return this.#unfiled.includes(item) || this.#running.has(item);
+    return this.#unindexed.includes(item) || this.#running.has(item);
   }
 
-  /** Complete only while a request waits. */
+  /** The running requests. The set is complete only while some request waits. */
   get running(): ReadonlySet<Item> {
     return this.#running;
   }
@@ -53,86 +56,89 @@ export class TurnQueue<Item extends Queued> {
 
   /** The request of this sender that has waited longest. */
   oldestOf({ account, address }: Sender): Item | undefined {
-    const [oldest] = this.#accounts.get(account)?.lines.get(address)?.waiting ?? [];
+    const [oldest] = this.#accounts.get(account)?.queues.get(address)?.waiting ?? [];
     return oldest;
   }
 
   *allWaiting(): Generator<Item> {
-    for (const { lines } of this.#accounts.values()) for (const { waiting } of lines.values()) yield* waiting;
+    for (const { queues } of this.#accounts.values()) for (const { waiting } of queues.values()) yield* waiting;
   }
 
   /** The waiting request whose turn it is, if there is room for it. */
   next(limit: number): Item | undefined {
     for (const account of this.#accounts.values()) {
       if (account.waiting === 0 || !this.#hasRoom(limit, account.running, 0)) continue;
-      for (const line of account.lines.values()) {
-        const [oldest] = line.waiting;
-        if (oldest !== undefined && this.#hasRoom(limit, account.running, line.running)) return oldest;
+      for (const queue of account.queues.values()) {
+        const [oldest] = queue.waiting;
+        if (oldest !== undefined && this.#hasRoom(limit, account.running, queue.running)) return oldest;
       }
     }
     return undefined;
   }
 
   wait(item: Item): void {
-    for (const running of this.#unfiled.splice(0)) this.#file(running);
-    this.#change(item, (account, line) => {
-      line.waiting.add(item);
+    for (const running of this.#unindexed.splice(0)) this.#index(running);
+    this.#change(item, (account, queue) => {
+      queue.waiting.add(item);
       account.waiting += 1;
       this.#waiting += 1;
     });
   }
 
   run(item: Item): void {
-    if (this.#waiting === 0) this.#unfiled.push(item);
-    else this.#file(item);
+    if (this.#waiting === 0) this.#unindexed.push(item);
+    else this.#index(item);
   }
 
   /** Removes a request, whether it waits, runs or has been removed before. */
   remove(item: Item): void {
-    const at = this.#unfiled.indexOf(item);
+    const at = this.#unindexed.indexOf(item);
     if (at !== -1) {
-      this.#unfiled[at] = this.#unfiled.at(-1) ?? item;
-      this.#unfiled.pop();
+      this.#unindexed[at] = this.#unindexed.at(-1) ?? item;
+      this.#unindexed.pop();
       return;
     }
-    this.#change(item, (account, line) => {
+    this.#change(item, (account, queue) => {
       if (this.#running.delete(item)) {
         account.running -= 1;
-        line.running -= 1;
-      } else if (line.waiting.delete(item)) {
+        queue.running -= 1;
+      } else if (queue.waiting.delete(item)) {
         account.waiting -= 1;
         this.#waiting -= 1;
       }
     });
   }
 
-  /** Lets all other senders go first. */
-  sendBack({ account: name, address }: Sender): void {
+  /** Moves a sender behind all others. */
+  moveToBack({ account: name, address }: Sender): void {
     const account = moveToEnd(this.#accounts, name);
-    if (account !== undefined) moveToEnd(account.lines, address);
+    if (account !== undefined) moveToEnd(account.queues, address);
   }
 
-  /** Neither an account below its share nor an idle address waits for the requests of others, which may take seconds. */
-  #hasRoom(limit: number, ofAccount: number, ofLine: number): boolean {
+  /**
+   * An account below its fair share may exceed the limit, and an idle address up to twice that share. They would
+   * otherwise wait for the requests of others, which may take seconds.
+   */
+  #hasRoom(limit: number, runningOfAccount: number, runningOfAddress: number): boolean {
     const share = Math.ceil(limit / this.#accounts.size);
-    return this.#running.size < limit || ofAccount < (ofLine === 0 ? 2 * share : share);
+    return this.#running.size < limit || runningOfAccount < (runningOfAddress === 0 ? 2 * share : share);
   }
 
-  #file(running: Item): void {
-    this.#change(running, (account, line) => {
+  #index(running: Item): void {
+    this.#change(running, (account, queue) => {
       account.running += 1;
-      line.running += 1;
+      queue.running += 1;
       this.#running.add(running);
     });
   }
 
-  #change({ sender }: Item, change: (account: Account<Item>, line: Line<Item>) => void): void {
-    const account = this.#accounts.get(sender.account) ?? { running: 0, waiting: 0, lines: new Map() };
-    const line = account.lines.get(sender.address) ?? { running: 0, waiting: new Set<Item>() };
-    change(account, line);
-    if (line.running + line.waiting.size > 0) account.lines.set(sender.address, line);
-    else account.lines.delete(sender.address);
-    if (account.lines.size > 0) this.#accounts.set(sender.account, account);
+  #change({ sender }: Item, change: (account: Account<Item>, queue: AddressQueue<Item>) => void): void {
+    const account = this.#accounts.get(sender.account) ?? { running: 0, waiting: 0, queues: new Map() };
+    const queue = account.queues.get(sender.address) ?? { running: 0, waiting: new Set<Item>() };
+    change(account, queue);
+    if (queue.running + queue.waiting.size > 0) account.queues.set(sender.address, queue);
+    else account.queues.delete(sender.address);
+    if (account.queues.size > 0) this.#accounts.set(sender.account, account);
     else this.#accounts.delete(sender.account);
   }
 }

@@ -15,18 +15,21 @@ export interface TurnRequest {
   readonly query: Query;
   readonly caller: ResolvedCaller | undefined;
   readonly isForwarded: boolean;
-  /** The handler of an extension may wait for anything, and act before it reads the body. */
+  /** False for the route of an extension, whose handler may wait for anything, or act before it reads the body. */
   readonly isBuiltIn: boolean;
 }
 
-/** Routes about agents, the status of the region and its events never wait. */
+/** The kinds of `answeredBy` whose routes use the state. Routes about agents, status and events never wait. */
 const FOR_STATE: ReadonlySet<unknown> = new Set(['leader', 'only-leader', 'authoritative', 'chosen', 'server']);
-/** Sending such a reply may cost more than making it. */
+/** A larger reply keeps its turn until it is sent, because sending it may cost more than building it. */
 const LARGE_BYTES = 256 * 1_024;
 
 /** The place of one request at the gate. */
 export class Turn {
-  /** Whether to take it once the body has arrived, so that a slow sender holds none. A body that is streamed needs none. */
+  /**
+   * Whether the turn is taken only after the body has arrived, so that a slow sender holds none. A request whose body
+   * is streamed takes no turn.
+   */
   readonly followsBody: boolean;
   readonly #lane: WorkLane;
   readonly #work: Work;

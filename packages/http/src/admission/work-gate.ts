@@ -7,15 +7,18 @@ import { WorkLane, type WorkLimits } from './work-lane.js';
 /** While nothing waits, requests start at once for this long in each turn of the event loop. */
 const AT_ONCE_MS = 20;
 
-/** Admits the requests for a server's state by its capacity. Reads and writes wait apart, so that lists delay no write. */
+/**
+ * Limits the requests for a server's state to its capacity. Reads and writes have separate queues, so that lists delay
+ * no write.
+ */
 export class WorkGate {
   limits: WorkLimits;
   readonly reads: WorkLane;
   readonly writes: WorkLane;
   readonly refusals: RefusalReport;
-  /** Load is real, also for an agent whose clock is simulated. */
+  /** The gate uses real time even if the agent's clock is simulated, because the load is real. */
   readonly #clock = new SystemClock();
-  /** When the first request of this turn arrived. */
+  /** When the first request of this turn of the event loop arrived. */
   #turnMs: number | undefined;
 
   constructor(limits: WorkLimits, deps: RefusalReportDeps) {

@@ -7,9 +7,9 @@ import type { Sender } from './sender.js';
 import { TurnQueue, type Queued } from './turn-queue.js';
 
 export interface WorkLimits {
-  /** Requests that run at once; 0 admits everything. */
+  /** How many requests may run at once. The value 0 turns the limit off. */
   readonly concurrent: number;
-  /** Requests of one account that may wait for any time. */
+  /** How many requests of one account may wait without a time limit. */
   readonly queued: number;
   /** How long the requests of a sender that floods the server may wait. */
   readonly maxWaitMs: number;
@@ -21,33 +21,37 @@ export interface WorkLaneDeps {
   readonly isTurnOver: () => boolean;
   /** Resolves when there is time to start or refuse one request. */
   readonly nextSlice: (lane: 'queued' | 'long') => Promise<void>;
-  /** Returns a function that tells which part of the time since then the event loop has been busy. */
+  /** Starts a measurement. The returned function gives the utilization of the event loop since then, from 0 to 1. */
   readonly measureLoad: () => () => number;
   readonly onRefusal: (sender: Sender) => void;
   readonly clock: Clock;
 }
 
 export interface Work extends Queued {
-  /** Its signal aborts when the caller has left, or has got the reply. */
+  /** The signal aborts when the caller has disconnected, or has received the reply. */
   readonly call: { readonly signal: AbortSignal };
   readonly isForwarded: boolean;
-  /** Whether it counts as running until it ends. Otherwise it only waits for its start. */
+  /** Whether the request counts against `concurrent` until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
-  /** Ends its wait; with an error if it must not run. */
+  /** Ends the request's wait. With an error, the request is refused. */
   wake?: (refusal?: Error) => void;
 }
 
-/** A request that runs longer waits for something else than this server, such as a storage plugin. */
+/**
+ * A request stops counting after this time, because it must be waiting for something else, such as a storage plugin.
+ */
 const MAX_COUNTED_MS = 5_000;
-/** Below this load, the same is assumed of all, and no request has to wait for them. */
-const BUSY = 0.5;
-/** The part of `maxWaitMs` from which a wait is long. */
-const LONG_WAIT = 1 / 4;
+/** Below this utilization of the event loop, the running requests are only waiting, so `concurrent` is not applied. */
+const BUSY_UTILIZATION = 0.5;
+/** A wait counts as long from this fraction of `maxWaitMs`. */
+const LONG_WAIT_FRACTION = 1 / 4;
+/** While requests wait, the lane checks their age and measures the load at this interval. */
 const SWEEP_MS = 250;
 
 /**
- * Admits the reads or the writes of a server. A burst only waits, however long it takes. Requests are refused once a
- * sender floods: it still sends while its requests wait long, and the queue is full or its callers give up.
+ * Admits either the reads or the writes of a server. The requests of a burst wait, however long that takes. Requests
+ * are refused only once their sender floods the server: it keeps sending while its requests have waited long, and
+ * either its queue is full or its callers give up.
  */
 export class WorkLane {
   readonly #deps: WorkLaneDeps;
@@ -55,7 +59,7 @@ export class WorkLane {
   readonly #floods = new Floods();
   #sweeper: Timer | undefined;
   #load: () => number = () => 1;
-  /** During the last sweep, while requests wait. */
+  /** Whether the last sweep found the event loop idle. It is reset when the queue is empty. */
   #isIdle = false;
   #isAdmitting = false;
 
@@ -63,13 +67,13 @@ export class WorkLane {
     this.#deps = deps;
   }
 
-  /** Returns a promise only if the request has to wait. @throws SERVER_BUSY, also if its caller has left */
+  /** Returns a promise only if the request has to wait. @throws SERVER_BUSY, also if its caller has disconnected */
   enter(work: Work): Promise<void> | undefined {
     const queue = this.#queue;
     const { limits, isTurnOver, clock } = this.#deps;
     if (queue.waiting === 0 && queue.runningCount < limits().concurrent && !isTurnOver()) return this.#start(work);
     work.sinceMs = clock.monotonic();
-    if (this.#isTooMuch(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
+    if (this.#mustRefuse(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
     queue.wait(work);
     this.#startSweeps();
     void this.#admitWaiting();
@@ -94,7 +98,9 @@ export class WorkLane {
     return this.#floods.has(sender, this.#deps.clock.monotonic());
   }
 
-  /** For long enough that a request which arrives now can still be refused when it has waited too long. */
+  /**
+   * Marks a sender as flooding for twice `maxWaitMs`, so that the mark outlasts the wait of a request that arrives now.
+   */
   noteFlood(sender: Sender): void {
     this.#floods.add(sender, this.#deps.clock.monotonic() + 2 * this.#deps.limits().maxWaitMs);
   }
@@ -105,12 +111,12 @@ export class WorkLane {
     this.#queue.run(work);
   }
 
-  #isTooMuch(sender: Sender, nowMs: number): boolean {
+  #mustRefuse(sender: Sender, nowMs: number): boolean {
     const { queued, maxWaitMs } = this.#deps.limits();
     const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
     const isFull = waitedMs > maxWaitMs && this.#queue.waitingOf(sender) >= queued;
-    if (isFull || this.#floods.areGivingUp(sender)) this.noteFlood(sender);
-    return waitedMs > maxWaitMs * LONG_WAIT && this.isFlooding(sender);
+    if (isFull || this.#floods.hasManyAbandoned(sender)) this.noteFlood(sender);
+    return waitedMs > maxWaitMs * LONG_WAIT_FRACTION && this.isFlooding(sender);
   }
 
   #refusal(sender: Sender): Error {
@@ -119,18 +125,18 @@ export class WorkLane {
     return apiError('SERVER_BUSY');
   }
 
-  /** Starts one request in each slice, so that the time that it takes is counted before the next one starts. */
+  /** Starts one request in each time slice, so that its CPU time is counted before the next one starts. */
   async #admitWaiting(): Promise<void> {
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     while (this.#next() !== undefined) {
       await this.#deps.nextSlice('queued');
       let work = this.#next();
-      while (work !== undefined && this.#dropIfLeft(work)) work = this.#next();
+      while (work !== undefined && this.#dropIfAbandoned(work)) work = this.#next();
       if (work === undefined) break;
       this.#endWait(work);
       this.#start(work);
-      this.#queue.sendBack(work.sender);
+      this.#queue.moveToBack(work.sender);
     }
     this.#isAdmitting = false;
   }
@@ -142,21 +148,23 @@ export class WorkLane {
 
   #endWait(work: Work, refusal?: Error): void {
     this.#queue.remove(work);
-    // A thousand refusals in one turn could cost this server, or the follower that passes them on, its lease.
+    // Refusals are spread over time slices. A thousand in one turn could cost this server, or the follower that passes
+    // them on, its lease.
     if (refusal === undefined) work.wake?.();
     else void this.#deps.nextSlice('long').then(() => work.wake?.(refusal));
     if (this.#queue.waiting > 0) return;
-    this.#floods.forgetGaveUp();
+    this.#floods.resetAbandoned();
     this.#isIdle = false;
     this.#sweeper?.cancel();
     this.#sweeper = undefined;
   }
 
-  #dropIfLeft(work: Work): boolean {
+  #dropIfAbandoned(work: Work): boolean {
     const { signal } = work.call;
     if (!signal.aborted || signal.reason === AGENT_STOPPING) return false;
     const { clock, limits } = this.#deps;
-    if (clock.monotonic() - work.sinceMs > limits().maxWaitMs * LONG_WAIT) this.#floods.noteGaveUp(work.sender);
+    if (clock.monotonic() - work.sinceMs > limits().maxWaitMs * LONG_WAIT_FRACTION)
+      this.#floods.countAbandoned(work.sender);
     this.#endWait(work, apiError('SERVER_BUSY'));
     return true;
   }
@@ -170,15 +178,15 @@ export class WorkLane {
   #sweep(): void {
     const nowMs = this.#deps.clock.monotonic();
     const { maxWaitMs } = this.#deps.limits();
-    this.#floods.age();
-    // A follower that holds a flood back is idle because the leader is not.
-    this.#isIdle = this.#load() < BUSY && ![...this.#queue.running].some(({ isForwarded }) => isForwarded);
+    this.#floods.decay();
+    // A follower that throttles a flood looks idle, although the leader is busy with the forwarded requests.
+    this.#isIdle = this.#load() < BUSY_UTILIZATION && ![...this.#queue.running].some(({ isForwarded }) => isForwarded);
     this.#load = this.#deps.measureLoad();
     for (const work of this.#queue.running) {
       if (nowMs - work.sinceMs >= MAX_COUNTED_MS) this.#queue.remove(work);
     }
     for (const work of this.#queue.allWaiting()) {
-      if (this.#dropIfLeft(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
+      if (this.#dropIfAbandoned(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
       if (this.isFlooding(work.sender)) this.#endWait(work, this.#refusal(work.sender));
     }
     void this.#admitWaiting();

@@ -20,7 +20,7 @@ export const HTTP_ERRORS = {
     status: 403,
     text: 'Permission denied: a browser reached its own machine through a public host name (possible DNS rebinding); use localhost, or set this origin as Access-Control-Allow-Origin in http_api_response_headers',
   },
-  /** The text fits into the close frame of a WebSocket. */
+  /** The text must stay short enough for the close frame of a WebSocket. */
   OTHER_HOST_REFUSED: {
     status: 403,
     text: 'Permission denied: other hosts need acl { enabled = true } on this agent, or acl { enabled = false } to let anybody in',

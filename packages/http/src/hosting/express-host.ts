@@ -68,7 +68,10 @@ export class ExpressHost {
     return app === this.#app;
   }
 
-  /** Whether an app has mounted this one, and above the path if one is given. Its layer does not say which app it leads to. */
+  /**
+   * Whether `host` has mounted this app, and at a prefix of `path` if that is given. The host's layers cannot tell,
+   * because a layer does not say which app it leads to.
+   */
   isMountedIn(host: unknown, path?: string): boolean {
     const { parent, mountpath } = (this.#app ?? {}) as { readonly parent?: unknown; readonly mountpath?: unknown };
     if (parent !== host || path === undefined) return parent === host;
@@ -129,7 +132,7 @@ export class ExpressHost {
     const endTrace = traceRoutes(request);
     const leave = (error?: unknown): void => {
       endTrace?.();
-      // A later mount has other parameters.
+      // The request may reach the agent again through a later mount, which has other parameters.
       this.#hosts.delete(response);
       next?.(error);
     };

@@ -9,22 +9,24 @@ import { onAssignment } from './traced-routes.js';
 export interface HandshakePathDeps {
   readonly api: RequestHandler;
   readonly host: Pick<ExpressHost, 'isMountedIn'>;
-  /** Whether a listener for requests is the agent itself. */
+  /** Whether a `request` listener of the server is the agent itself. */
   readonly isAgent: (listener: { readonly name: string }) => boolean;
-  /** Called when a handshake has got a 404 that the program may not have meant. */
+  /** Called when the host has answered a handshake with 404, which the program may not have intended. */
   readonly onNotFound: () => void;
   readonly logger: Logger;
 }
 
-/** Express 4 puts these into every app. */
+/** The names of the layers that Express 4 puts into every app. */
 const BUILT_IN_LAYERS = new Set(['query', 'expressInit']);
 
-/** By handshake: see {@link takeDetour}. */
+/** The pending detour of each handshake: see {@link takeDetour}. */
 const DETOURS = new WeakMap<IncomingMessage, () => boolean>();
-/** The handshakes that have reached the API, whose 404 is then not that of the host. */
+/** The handshakes that have reached the API. A 404 for one of them comes from the API, and not from the host. */
 const REACHED = new WeakSet<IncomingMessage>();
 
-/** Lets handshakes take the way of requests, so that they pass whatever the host has put before the agent. */
+/**
+ * Sends handshakes through the server's `request` listeners, so that they pass whatever the host puts before the agent.
+ */
 export const pathThroughServer =
   ({ api, isAgent, onNotFound }: HandshakePathDeps): RequestHandler =>
   (request, response) => {
@@ -36,8 +38,9 @@ export const pathThroughServer =
   };
 
 /**
- * Passes handshakes through the app, router or middleware of a host. A guard calls `next` to admit a caller, and a
- * conditional mount to turn one away. Both can be plain functions, so what `next` means follows from the place of the app.
+ * Passes handshakes through the app, router or middleware of a host. A guard calls `next` to admit a caller, whereas a
+ * conditional mount calls it to turn one away. Both can be plain functions, so the meaning of `next` is inferred from
+ * where the app is mounted.
  */
 export function pathThrough(
   first: Middleware,
@@ -47,7 +50,7 @@ export function pathThrough(
     throw new TypeError('the second argument of upgradeHandlerAt must be an Express app or a middleware function');
   const app: RequestHandler = isExpressApp(first) ? first : createExpressApp().use(first);
 
-  /** Whether a listener for requests shows where it has the agent, if anywhere. */
+  /** Whether a `request` listener can be inspected for the agent's mount, so that it cannot hide one. */
   const isPlain = (listener: { readonly name: string }, url: string): boolean =>
     isAgent(listener) ||
     showsAgent(listener, url) ||
@@ -71,15 +74,18 @@ export function pathThrough(
     if (!mountsAgent()) response.once('finish', () => response.statusCode === 404 && onNotFound());
   }
 
-  /** The app may be behind a login, a virtual host or a wrapper such as that of Socket.IO, so only the server knows the way. */
+  /**
+   * Sends the handshake through the server's listeners. Only they know the way to an app that is behind a login, a
+   * virtual host, or a wrapper such as Socket.IO's.
+   */
   function passFromServer(request: IncomingMessage & { readonly app?: unknown }, response: ServerResponse): void {
     const { url = '' } = request;
-    // A router leaves no trace on a request.
+    // A router does not set `request.app`, so one that the server has mounted is assumed to be passed.
     let hasPassed = mountsAgent() && listenersOf(request).some((each) => contains(layersOf(each) ?? [], first));
     onAssignment(request, 'params', () => (hasPassed ||= request.app === first));
     DETOURS.set(request, () => {
       if (hasPassed) return false;
-      // The server has another mount, which must not let the handshake skip the app.
+      // The handshake has reached the API through another mount, which must not let it skip the app.
       pass(Object.assign(request, { url, baseUrl: '' }), response, () =>
         (mountsAgent() ? notFound : api)(request, response),
       );
@@ -104,7 +110,10 @@ export function pathThrough(
   };
 }
 
-/** Call it when a handshake has reached the API. @returns whether it must pass the host's app first, which it then does */
+/**
+ * Call this when a handshake reaches the API. If the handshake has skipped the host's app, it is sent there first.
+ * @returns whether the handshake was sent to the app
+ */
 export function takeDetour(request: IncomingMessage): boolean {
   const detour = DETOURS.get(request);
   DETOURS.delete(request);
@@ -118,7 +127,7 @@ const serverOf = (request: IncomingMessage): Server | undefined =>
 const listenersOf = (request: IncomingMessage): readonly { readonly name: string }[] =>
   serverOf(request)?.listeners('request') ?? [];
 
-/** An empty app has the 404 of Express. */
+/** Sends the 404 page of Express, by way of an empty app. */
 function notFound(request: IncomingMessage, response: ServerResponse): void {
   const empty: RequestHandler = createExpressApp();
   empty(request, response);
@@ -127,7 +136,7 @@ function notFound(request: IncomingMessage, response: ServerResponse): void {
 const contains = (layers: readonly Layer[], handler: object): boolean =>
   layers.some(({ handle }) => handle === handler || contains(handle.stack ?? [], handler));
 
-/** `undefined` for anything but an app or a router. */
+/** Returns the layers of an app or a router, and `undefined` for any other handler. */
 const layersOf = (handler: object): readonly Layer[] | undefined =>
   isExpressApp(handler) ? routerOf(handler).stack : (handler as Partial<Layer['handle']>).stack;
 
@@ -140,7 +149,7 @@ const layersAt = (app: Express, url: string): readonly Layer[] =>
 const showsAgent = (listener: object, url: string): boolean =>
   isExpressApp(listener) && hasAgent(layersAt(listener, url));
 
-/** Such an app has no middleware that could hide a mount. */
+/** Whether a listener is an app with no route for the URL, and with no middleware that could hide a mount. */
 function hasOnlyOtherRoutes(listener: object, url: string): boolean {
   if (!isExpressApp(listener)) return false;
   const isMiddleware = ({ name, route }: Layer): boolean => route === undefined && !BUILT_IN_LAYERS.has(name);

@@ -12,13 +12,13 @@ type Prototypes = readonly [request: object | null, response: object | null];
 
 /** The application that has passed one request to the agent, and gets it back if the agent has no route for it. */
 export class HostApp {
-  /** Its `req.params`. */
+  /** The host's `req.params`. */
   readonly params: object | undefined;
   readonly #request: IncomingMessage;
   readonly #response: ServerResponse;
   readonly #app: Express | undefined;
   readonly #prototypes: Prototypes;
-  /** How many listeners it has for each of {@link END_EVENTS}. */
+  /** How many listeners the response had for each of {@link END_EVENTS} when the host passed it on. */
   readonly #listeners: readonly number[];
   #lent: readonly string[] = [];
 
@@ -49,9 +49,10 @@ export class HostApp {
   }
 
   /**
-   * While the API answers, the hooks of the host's middleware need its `req.app`. The listeners that contributions have
-   * added for the end of the response need that of the agent, and their other hooks some Express.
-   * @returns what to call if the API has no route
+   * Gives the request and the response the host's prototypes while the API answers, because the hooks of the host's
+   * middleware need its `req.app`. The listeners that contributions have added for the end of the response still run
+   * with the agent's prototypes. Their other hooks work with those of any Express app.
+   * @returns a function to call if the API has no route
    */
   enterApi(): (() => void) | undefined {
     if (this.#app === undefined) return undefined;
@@ -67,7 +68,7 @@ export class HostApp {
     return () => (other = undefined);
   }
 
-  /** @returns the earlier prototypes */
+  /** Sets the prototypes of the request and the response, and returns their previous ones. */
   #swap([request, response]: Prototypes): Prototypes {
     const before = [Reflect.getPrototypeOf(this.#request), Reflect.getPrototypeOf(this.#response)] as const;
     Reflect.setPrototypeOf(this.#request, request);

@@ -44,7 +44,7 @@ export class HostedUpgrades {
     this.#deps = deps;
   }
 
-  /** @param first - gets each handshake before the API does; default: the server's listeners for requests */
+  /** @param first - gets each handshake before the API does. By default, the server's `request` listeners do. */
   handlerAt(path: string, first?: Middleware): UpgradeHandler {
     const { sockets, api, host, logger } = this.#deps;
     const prefix = withoutTrailingSlashes(path);
@@ -87,7 +87,7 @@ export class HostedUpgrades {
   }
 }
 
-/** A program may pass a copy of the request, for example with another URL, but middleware needs a stream. */
+/** Wraps a plain copy of a request, such as one with another URL, in the stream that middleware needs. */
 function toMessage(request: IncomingMessage): IncomingMessage {
   if (Object.hasOwn(request, 'socket') && typeof request.resume === 'function') return request;
   const { method, url, headers, rawHeaders = [] } = request as Partial<IncomingMessage>;

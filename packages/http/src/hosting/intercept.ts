@@ -1,6 +1,6 @@
 /**
- * Puts `around` in front of a method of an object that a program can see. The method keeps its name and the members of
- * a spy, and an inherited one can still be replaced on the prototype.
+ * Wraps a method in `around`, on an object that a program can see. The method keeps its name and its properties, such
+ * as those of a spy, and an inherited method can still be replaced on the prototype.
  */
 export function intercept<Name extends string, Given extends unknown[], Result>(
   owner: Record<Name, (...given: Given) => Result>,

@@ -14,14 +14,15 @@ interface RoutedRequest extends IncomingMessage {
 const ROUTES = new WeakMap<PathEntry, object>();
 
 /**
- * Shows the route of the API to loggers, metrics and tracers, as a router of Express would, but replaces no parameter of the host.
+ * Sets `req.route` and `req.params` for loggers, metrics and tracers, as a router of Express would. The host's own
+ * parameters take precedence.
  * @param ofHost - the host's parameters, if the agent's own router has replaced them
  */
 export function exposeRoute(request: RoutedRequest, { entry, parameters }: PathMatch, ofHost = request.params): void {
   traceRoutes(request);
   request.baseUrl ??= '';
   const isAdded = ofHost === undefined || (parameters !== NO_PARAMETERS && isObject(ofHost));
-  // A subclass of requests may have getters of these names.
+  // A subclass of the request may have only getters of these names, for which an assignment would throw.
   Reflect.set(request, 'route', ROUTES.get(entry) ?? createRoute(entry));
   Reflect.set(request, 'params', isAdded ? { ...parameters, ...ofHost } : ofHost);
 }

@@ -34,7 +34,7 @@ export interface HttpListenerOptions {
   readonly tls: TlsSettings | undefined;
   /** `limits.http_max_conns_per_client`; 0 is unlimited. */
   readonly maxConnectionsPerClient: number;
-  /** Of all addresses together; unlimited by default. */
+  /** Limits the connections from all addresses together. By default there is no limit. */
   readonly maxConnections?: number | undefined;
   /** `limits.https_handshake_timeout`, milliseconds: covers the handshake and the first request; 0 disables it. */
   readonly handshakeTimeoutMs: number;
@@ -204,13 +204,16 @@ export class HttpListener implements Startable {
         return;
       }
       socket.unshift(first);
-      if (REQUEST_SLICER.isOver) void this.#shakeHandsLater(socket);
+      if (REQUEST_SLICER.isOver) void this.#deferHandshake(socket);
       else this.#protocol?.emit('connection', socket);
     });
   }
 
-  /** A handshake takes milliseconds, and hundreds may be due at once. The wait is not the caller's fault. */
-  async #shakeHandsLater(socket: Socket): Promise<void> {
+  /**
+   * Defers a TLS handshake to a later time slice, because each takes milliseconds and hundreds may be due at once. The
+   * wait does not count towards the caller's timeout.
+   */
+  async #deferHandshake(socket: Socket): Promise<void> {
     // A reload may turn TLS off meanwhile.
     const protocol = this.#protocol;
     this.#endHandshake(socket);

@@ -11,12 +11,13 @@ export interface PortCopiesDeps {
   readonly logger: Logger;
 }
 
-/** Connections are taken to be waiting if one was accepted in each of this many turns, and for this long. */
+/** A backlog is assumed once each of this many turns in a row has accepted a connection, for at least this long. */
 const BACKLOG = { turns: 8, ms: 100 };
+/** With the original, the port then accepts 32 connections in each turn. */
 const COPIES = 31;
-/** Each copy makes a single connection cost one more system call, so they are closed when the backlog has gone. */
+/** The copies are closed this long after the last backlog, because each adds a system call to every new connection. */
 const KEEP_MS = 60_000;
-/** Node.js has no `dup`, but a descriptor that another process sends is a new one. */
+/** The program of the child process. Node.js has no `dup`, but a descriptor that another process sends is a new one. */
 const ECHO = `process.on('message', (count, handle) => {
   for (let left = count; left > 0; left -= 1) process.send(left, handle);
   process.disconnect();
@@ -33,9 +34,9 @@ export class PortCopies {
   #copier: ChildProcess | undefined;
   /** Resolves when the copier no longer holds the port, and its last copy has arrived. */
   #copied: Promise<unknown> | undefined;
-  /** Set from the first attempt to copy, so that a failed one is not repeated during the same flood. */
+  /** The timer is set even if copying fails, so that the attempt is not repeated during the same flood. */
   #expiry: Timer | undefined;
-  #streak: { readonly sinceMs: number; turns: number; goesOn: boolean } | undefined;
+  #streak: { readonly sinceMs: number; turns: number; hasAccepted: boolean } | undefined;
 
   constructor(original: Server, deps: PortCopiesDeps) {
     this.#original = original;
@@ -44,7 +45,7 @@ export class PortCopies {
 
   noteAccepted(): void {
     if (this.#streak === undefined) setImmediate(this.#endTurn);
-    (this.#streak ??= { sinceMs: this.#deps.clock.monotonic(), turns: 0, goesOn: true }).goesOn = true;
+    (this.#streak ??= { sinceMs: this.#deps.clock.monotonic(), turns: 0, hasAccepted: true }).hasAccepted = true;
   }
 
   /** Closes the copies. Their connections stay open. */
@@ -59,11 +60,11 @@ export class PortCopies {
   readonly #endTurn = (): void => {
     const { clock } = this.#deps;
     const streak = this.#streak;
-    if (streak?.goesOn !== true || !this.#original.listening) {
+    if (streak?.hasAccepted !== true || !this.#original.listening) {
       this.#streak = undefined;
       return;
     }
-    streak.goesOn = false;
+    streak.hasAccepted = false;
     streak.turns += 1;
     setImmediate(this.#endTurn);
     if (streak.turns < BACKLOG.turns || clock.monotonic() - streak.sinceMs < BACKLOG.ms) return;
@@ -74,7 +75,8 @@ export class PortCopies {
 
   #copy(): void {
     const { createServer, logger } = this.#deps;
-    // A child that got the server itself would accept connections. Without this private field, there are no copies.
+    // The child gets the raw handle, because it would accept connections if it got the server. If Node.js lacks this
+    // private field, no copies are made.
     const { _handle: handle } = this.#original as { readonly _handle?: Server };
     if (handle === undefined || cluster.isWorker || process.platform === 'win32') return;
     const warn = (error: unknown): void => logger.warn('failed to accept waiting connections faster', { error });
@@ -86,7 +88,7 @@ export class PortCopies {
         stdio: ['ignore', 'ignore', 'ignore', 'ipc'],
       });
       this.#copier = copier.on('error', warn).on('message', (_, received) => {
-        // Without a free descriptor, the message arrives alone.
+        // If this process has no free descriptor, the message arrives without one.
         if (received === undefined) return;
         const copy = createServer().on('error', warn).listen(received);
         if (this.#copier === copier) this.#copies.push(copy);

@@ -42,7 +42,7 @@ export interface AuditedLogin {
   readonly authMethod: string;
   /** The user, as the identity provider names it; absent until that is verified. */
   readonly subject?: string;
-  /** Of the new token. */
+  /** The accessor ID of the new token. */
   readonly accessorId?: string;
 }
 

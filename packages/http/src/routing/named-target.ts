@@ -87,7 +87,23 @@ export function renamedCall(call: ApiCall, { nodeId, serverId }: AgentName): Api
   return callTo(call, `${call.url.slice(0, mark)}?${query.toString()}`);
 }
 
-/** Agents of 0.6.0 put it before the path of a request that the next server must pass on. */
+/** A copy of a call with one query parameter set, and the query of that copy. */
+export function callWithParameter(
+  call: ApiCall,
+  name: string,
+  value: string,
+): { readonly call: ApiCall; readonly query: Query } {
+  const mark = call.url.indexOf('?');
+  const parameters = new URLSearchParams(mark === -1 ? '' : call.url.slice(mark + 1));
+  parameters.set(name, value);
+  const search = parameters.toString();
+  return {
+    call: callTo(call, `${mark === -1 ? call.url : call.url.slice(0, mark)}?${search}`),
+    query: new Query(search),
+  };
+}
+
+/** Agents of 0.6.0 put this prefix before the path of a request that the next server must pass on. */
 export const PASS_ON_PREFIX = '/v1/agent/pass-on';
 
 /** A copy of a call with another path and query. */

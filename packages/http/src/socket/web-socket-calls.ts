@@ -34,7 +34,10 @@ interface Handshake {
   readonly head: Buffer;
 }
 
-/** Shared by all agents, because an app can lead a handshake to another one than that whose listener has taken it. */
+/**
+ * All agents of a process share this map, because an app can route a handshake to an agent other than the one whose
+ * listener has accepted it.
+ */
 const HANDSHAKES = new WeakMap<IncomingMessage, Handshake>();
 
 type UpgradeRequest = BrowserRequest & Pick<IncomingMessage, 'socket'> & { readonly url: string };

@@ -2,16 +2,14 @@ import { afterEach, beforeEach, expect, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
 import {
   ALLOCATION_WIRE,
-  certificatePath,
   INGRESS_JOB,
-  ISSUED_PREFIX,
   OUTER_ADDRESS_ATTRIBUTE,
-  OWN_PREFIX,
   SERVICE_REGISTRATION_WIRE,
 } from '@steppe/domain/internal';
 import { RegionFixture } from '@steppe/region/testing';
 import { JOB_VERSIONS, JOBS } from '@steppe/state';
 import { ALLOCATIONS, APPS, NODES, SERVICE_INSTANCES, VARIABLES } from '@steppe/state/internal';
+import { certificatePath, ISSUED_PREFIX, OWN_PREFIX } from '@steppe/ingress/internal';
 import { IngressShapes } from './ingress-shapes.js';
 
 let region: RegionFixture;

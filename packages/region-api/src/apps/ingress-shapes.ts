@@ -1,37 +1,25 @@
 import type { Node } from '@steppe/domain';
 import {
-  certificatePath,
   INGRESS_JOB,
   isHealthyService,
-  ISSUED_PREFIX,
-  limitOfShare,
-  OWN_PREFIX,
   serviceHealth,
-  termsOf,
   withoutSpared,
-  type IngressUse,
   type StoredService,
 } from '@steppe/domain/internal';
 import {
   DomainOwners,
   findJob,
+  findUncertified,
   keepWithinShare,
   readClaims,
   readIngressPolicy,
+  readNamespacePolicy,
+  readUsageLimit,
   type KeptRoutes,
   type RoutedInstance,
 } from '@steppe/region/internal';
 import type { StateReader, StateStore } from '@steppe/state';
-import {
-  ALLOCATIONS,
-  APPS,
-  jobKey,
-  NODES,
-  SERVICE_INSTANCES,
-  serviceKey,
-  variableKey,
-  VARIABLES,
-} from '@steppe/state/internal';
+import { ALLOCATIONS, APPS, jobKey, NODES, SERVICE_INSTANCES, serviceKey } from '@steppe/state/internal';
 import { JsonSnapshot } from '@steppe/values';
 import { NamespaceCache } from './namespace-cache.js';
 import { findIngressNode, outerAddressOf, routedAddress } from './outer-routes.js';
@@ -66,6 +54,8 @@ export class IngressShapes {
       .flatMap((name) => this.#domains.get(name).domains);
     const serving = instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)));
     const Enabled = Namespaces.length > 0 && readIngressPolicy(reader).requestLog === true;
+    const names = Domains.map(({ Name }) => Name);
+    const Uncertified = HasController ? findUncertified(reader, names) : undefined;
     return {
       Address: serving?.address ?? '',
       Domains,
@@ -73,7 +63,7 @@ export class IngressShapes {
       Namespaces,
       RequestLog: { AllocID: (Enabled && serving?.allocId) || '', Enabled },
       Shares: Namespaces.map((name) => this.#routes.get(name).share),
-      ...(HasController && uncertified(reader, Domains)),
+      ...(Uncertified !== undefined && { Uncertified }),
     };
   }
 
@@ -93,22 +83,13 @@ export class IngressShapes {
         .filter(({ namespace }) => namespaces.has(namespace))
         .map(({ domain, namespace }) => ({ Domain: domain, Namespace: namespace })),
       Namespaces: Array.from(namespaces, (Name) => {
-        const { domains, orders, routes, trust } = termsOf(policy.terms, Name);
+        const { domains, orders, routes, trust } = readNamespacePolicy(reader, Name);
         return { Domains: domains, Name, Orders: orders, Routes: routes, Trust: trust };
       }),
       NodeAddresses: [...new Set(addresses)],
       Services: [...namespaces].flatMap((name) => this.#routes.get(name).services),
     };
   }
-}
-
-/** The names in a certificate of the user's are encrypted, so any domain may have one of those. */
-function uncertified(reader: StateReader, domains: readonly { readonly Name: string }[]): object {
-  const keyOf = (path: string): string => variableKey({ namespace: INGRESS_JOB.namespace, path });
-  const [own] = reader.range(VARIABLES, { prefix: keyOf(OWN_PREFIX) });
-  const isMissing = (name: string): boolean =>
-    reader.get(VARIABLES, keyOf(certificatePath(ISSUED_PREFIX, [name]))) === undefined;
-  return own === undefined ? { Uncertified: domains.map(({ Name }) => Name).filter(isMissing) } : {};
 }
 
 function* namespacesWithApps(reader: StateReader): Generator<string> {
@@ -137,7 +118,7 @@ function encodeDomains(reader: StateReader, Namespace: string) {
 
 function encodeNamespace(reader: StateReader, Namespace: string) {
   const owners = new DomainOwners(reader);
-  const limit = limitOfShare(termsOf(owners.policy.terms, Namespace));
+  const limit = readUsageLimit(reader, Namespace);
   const ingress = findIngressNode(reader);
   const kept = keepWithinShare(reader, Namespace, limit);
   const jobs = kept.jobs.toSorted((a, b) => compare(a.demand.id, b.demand.id));
@@ -230,7 +211,7 @@ function encodeInstances(
     }));
 }
 
-const encodeUse = ({ bytes, domains, routes }: IngressUse): object => ({
+const encodeUse = ({ bytes, domains, routes }: KeptRoutes['use']): object => ({
   Bytes: bytes,
   Domains: domains,
   Routes: routes,

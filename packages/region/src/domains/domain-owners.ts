@@ -1,10 +1,11 @@
 import type { Job, JobKey } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
-import { domainsOfJob, INGRESS_JOB, INGRESS_META, isIngress, NAMESPACE_TERMS } from '@steppe/domain/internal';
+import { domainsOfJob, INGRESS_JOB, isIngress } from '@steppe/domain/internal';
 import { JOB_VERSIONS, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS, jobKey, jobVersionKey } from '@steppe/state/internal';
 import * as v from 'valibot';
+import { INGRESS_META, limitOfShare, NAMESPACE_TERMS, termsOf, type IngressUse, type NamespacePolicy } from '#ingress';
 import { servingRelease } from '../apps/releases.js';
 
 const POLICY = v.object({
@@ -45,6 +46,12 @@ export function readIngressPolicy(reader: StateReader): IngressPolicy {
   const job = findJob(reader, INGRESS_JOB);
   return job === undefined ? NO_POLICY : policyOf(job);
 }
+
+export const readNamespacePolicy = (reader: StateReader, namespace: string): NamespacePolicy =>
+  termsOf(readIngressPolicy(reader).terms, namespace);
+
+export const readUsageLimit = (reader: StateReader, namespace: string): IngressUse =>
+  limitOfShare(readNamespacePolicy(reader, namespace));
 
 export function readServedNamespaces(reader: StateReader): readonly string[] {
   const job = findJob(reader, INGRESS_JOB);

@@ -1,19 +1,18 @@
 // Chooses what the ingress routes of a namespace that exceeds its share. It depends only on the state, so all servers agree.
+import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
+import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import {
   appPart,
   combineUse,
   domainPart,
-  isHealthyService,
   isWithin,
   NO_USE,
-  serviceHealth,
   sumOfUse,
   UseTally,
   type IngressUse,
   type RoutedPart,
-} from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
-import { ALLOCATIONS, NODES } from '@steppe/state/internal';
+} from '#ingress';
 import { readDemands, useOf, type Demand, type RoutedInstance } from './route-demands.js';
 import { replaceGuards, servesAnyOf, type StandIn } from './route-guards.js';
 

@@ -1,23 +1,20 @@
 // What the jobs of a namespace ask of the ingress: by their specifications, and by the instances that they have.
 import type { Allocation, Job, TaskGroup } from '@steppe/domain';
+import { isLaunchedOnly, isTraefikTag, servicesOfGroup, type StoredService } from '@steppe/domain/internal';
+import { isAppService } from '@steppe/domain/apps/internal';
+import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
+import { ALLOCATIONS, jobKey, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
 import {
   appPart,
   combineUse,
   domainPart,
   instancePart,
-  isLaunchedOnly,
-  isTraefikTag,
   NO_USE,
   routedAppTags,
-  servicesOfGroup,
   UseTally,
   type IngressUse,
   type RoutedPart,
-  type StoredService,
-} from '@steppe/domain/internal';
-import { isAppService } from '@steppe/domain/apps/internal';
-import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
-import { ALLOCATIONS, jobKey, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
+} from '#ingress';
 import { domainsOf, findJob, findServing, readClaim, type Claim } from './domain-owners.js';
 
 export interface RoutedInstance {

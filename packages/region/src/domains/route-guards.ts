@@ -1,14 +1,7 @@
 // Without a router that has middlewares, its requests reach a wider router. Traefik also drops a router whose middleware is missing.
 // So leaving out either could open what it protects, unless something stands in for it.
-import {
-  combineUse,
-  definitionInTag,
-  hostsInRule,
-  instancePart,
-  isRouteTag,
-  UseTally,
-  type IngressUse,
-} from '@steppe/domain/internal';
+import { isRouteTag } from '@steppe/domain/internal';
+import { combineUse, definitionInTag, hostsInRule, instancePart, UseTally, type IngressUse } from '#ingress';
 import type { Demand, RoutedInstance } from './route-demands.js';
 
 /** An instance that is never healthy: its rules answer 503, and its middlewares serve the routers of others. */

@@ -1,17 +1,17 @@
 // What the submitter of a job learns about the share of its namespace.
 import type { Job } from '@steppe/domain';
+import { isRoutedJob } from '@steppe/domain/internal';
+import type { StateReader } from '@steppe/state';
 import {
   combineUse,
   describeExcess,
-  isRoutedJob,
   isWithin,
   limitOfShare,
   NO_USE,
   sumOfUse,
   termsOf,
   type IngressUse,
-} from '@steppe/domain/internal';
-import type { StateReader } from '@steppe/state';
+} from '#ingress';
 import { findJob, readIngressPolicy } from './domain-owners.js';
 import { declaredBy, readDemands, useOf } from './route-demands.js';
 

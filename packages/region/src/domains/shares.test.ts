@@ -1,7 +1,8 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
-import { INGRESS_JOB, limitOfShare, termsOf } from '@steppe/domain/internal';
+import { INGRESS_JOB } from '@steppe/domain/internal';
 import { NAMESPACES } from '@steppe/state/internal';
+import { limitOfShare, termsOf } from '#ingress';
 import { putServices } from '../services/service-writes.js';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
 import { readIngressPolicy } from './domain-owners.js';

@@ -1,8 +1,9 @@
 import type { Job } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
-import { definitionInTag, ingressTagProblems, isTraefikTag, tagsOfJob, termsOf } from '@steppe/domain/internal';
+import { isTraefikTag, tagsOfJob } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES } from '@steppe/state/internal';
+import { definitionInTag, ingressTagProblems, termsOf } from '#ingress';
 import { readIngressPolicy } from './domain-owners.js';
 
 /** Names the tags that the ingress leaves out. They are no error, because another proxy may read them. */

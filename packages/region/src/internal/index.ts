@@ -98,7 +98,9 @@ export {
   findJob,
   readClaims,
   readIngressPolicy,
+  readNamespacePolicy,
   readServedNamespaces,
+  readUsageLimit,
 } from '../domains/domain-owners.js';
 export { keepWithinShare, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';
@@ -174,3 +176,4 @@ export type { VariableObstacle } from '../variables/change-variable.js';
 export { VariableLocks } from '../variables/variable-locks.js';
 export { Variables } from '../variables/variables.js';
 export { decodeVolume, HostVolumes, unknownClaim, usersOf, withState } from '../volumes/host-volumes.js';
+export { findUncertified } from '../domains/uncertified-domains.js';

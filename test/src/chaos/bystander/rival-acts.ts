@@ -1,5 +1,5 @@
 // What the other team does. Its token allows all of it, so the servers may refuse an act, but must not fail.
-import { DEFAULT_SHARE } from '@steppe/domain/internal';
+import { DEFAULT_SHARE } from '@steppe/ingress/internal';
 import { eventually, type SeededRandom } from '@steppe/testing';
 import assert from 'node:assert/strict';
 import type { FloodSettings } from '../flood.js';

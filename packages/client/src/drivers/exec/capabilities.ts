@@ -36,9 +36,9 @@ export const hasCapability = (capabilities: readonly string[], name: string): bo
 export interface CapabilityRequest {
   readonly add: readonly string[];
   readonly drop: readonly string[];
-  /** Those that the task has unless it drops them. */
+  /** The capabilities that the task has unless it drops them. */
   readonly defaults: readonly string[];
-  /** Those that the node allows. */
+  /** The capabilities that the node allows. */
   readonly allowed: readonly string[];
 }
 

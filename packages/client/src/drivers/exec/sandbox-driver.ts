@@ -212,7 +212,7 @@ export abstract class SandboxDriver extends ProcessDriver {
 
 const refused = (message: string): Error => clientError({ code: 'DRIVER_START_REFUSED' }, message);
 
-/** A command can inspect the processes of its task only with their group ID. */
+/** Reads the group ID of an ingress task, which a command needs in order to inspect that task's processes. */
 async function readIngressGroup({ surroundings }: TaskStart, pid: number): Promise<number | undefined> {
   const { namespace = '', jobId = '' } = surroundings?.origin ?? {};
   if (!isIngress(namespace, jobId)) return undefined;
@@ -221,7 +221,7 @@ async function readIngressGroup({ surroundings }: TaskStart, pid: number): Promi
   return Number(gid) || undefined;
 }
 
-/** The user's own group stays among the supplementary ones. */
+/** Replaces the primary group. The user's own group stays among the supplementary groups. */
 const withGroup = (confinement: Confinement, gid: number | undefined): Confinement =>
   gid === undefined ? confinement : { ...confinement, user: { uid: 0, groups: [0], ...confinement.user, gid } };
 

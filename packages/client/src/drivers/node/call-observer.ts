@@ -53,7 +53,10 @@ export class CallObserver {
     this.#readAfter(FIRST_READING_MS);
   }
 
-  /** `undefined` if V8 cannot tell, as for an inner function, whose closures it counts together. */
+  /**
+   * Whether a function has been called. Returns `undefined` if V8 cannot tell, as for an inner function, whose closures
+   * it counts together.
+   */
   hasRun(target: object): boolean | undefined {
     try {
       const located = this.#locate(target);

@@ -77,8 +77,8 @@ export const isApp = (value: unknown): value is App =>
   ['listen', 'handle'].every((name) => typeof propertyOf(value, name) === 'function');
 
 /**
- * Calls a default function, and aborts its signal when the task is stopped.
- * @param onReturn - is told whether the task now ends although nobody has stopped it
+ * Calls the module's default function, and aborts its signal when the task is stopped.
+ * @param onReturn - called when the function returns, with whether the task now ends although nobody has stopped it
  */
 export async function callFunction(main: TaskFunction, onReturn: (isEnding: boolean) => void): Promise<void> {
   const ending = new AbortController();

@@ -4,13 +4,13 @@ export const RUN_MODES = ['program', 'function'] as const;
 
 /** Parameters of a `node` driver task. */
 export interface ModuleTask {
-  /** Without it, the driver calls a default function only if the program has ended without calling it. */
+  /** If this is absent, the driver calls a default function only if the program has ended without calling it. */
   readonly run?: (typeof RUN_MODES)[number] | undefined;
   /** Absolute path of the main module, as the task sees it. */
   readonly module: string;
   readonly args: readonly string[];
   readonly heartbeatMs: number;
-  /** That of the task's own Node.js, or empty if it is unknown. Default: that of the agent. */
+  /** The version of the task's own Node.js, or empty if it is unknown. Default: the agent's version. */
   readonly nodeVersion?: string;
   /** The title of its process in process lists. */
   readonly title?: string;

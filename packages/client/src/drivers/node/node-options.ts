@@ -26,7 +26,7 @@ export function nodeDriverOptions(
   throw settings.invalid('allowed_isolation', `must list one or more of ${ISOLATION_MODES.join(', ')}`);
 }
 
-/** The line that lets tasks use a mode, besides those that the node allows. */
+/** The line of configuration that allows a mode in addition to those that the node already allows. */
 export const allowingLine = (mode: IsolationMode, { allowedIsolation }: NodeDriverOptions): string =>
   `plugin "node" { config { allowed_isolation = ["${[mode, ...allowedIsolation].join('", "')}"] } }`;
 

@@ -1,4 +1,4 @@
-// Runs inside of tasks.
+// This module runs inside of tasks.
 import { subscribe } from 'node:diagnostics_channel';
 
 /** The names that Node.js gives to unfinished work, each with its description. */
@@ -26,7 +26,7 @@ export function listPendingWork(): readonly string[] {
   return PENDING_WORK.filter(([kind]) => active.some((each) => kind.test(each))).map(([, name]) => name);
 }
 
-/** Resolves with true when the program has nothing left to do, or with false after the time. */
+/** Resolves with true when the program has nothing left to do, or with false after the timeout. */
 export const whenIdle = (timeoutMs: number): Promise<boolean> =>
   new Promise((resolve) => {
     const finish = (isIdle: boolean): void => {

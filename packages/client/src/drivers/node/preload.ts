@@ -27,11 +27,11 @@ import type { PreloadSettings } from './module-task.js';
 import { NOTE_FILES } from './note-files.js';
 import { hasConnected, listPendingWork, watchConnections, whenIdle } from './pending-work.js';
 
-/** How long a busy module has to serve its app, before the driver does. It may first want to connect to a database. */
+/** How long a busy module has to serve its app before the driver does. It may first want to connect to a database. */
 const SERVE_AFTER_MS = 10_000;
-/** How long a busy module has to call its function or start a server, if the task fails otherwise. */
+/** How long a busy module has to call its function or start a server, in the cases where the task otherwise fails. */
 const FAIL_AFTER_MS = 30_000;
-/** A server that is closed again this soon, or that keeps nothing running, is not the work of its module. */
+/** A server that closes within this time, or that does not keep the process alive, is not the module's main work. */
 const SIDE_SERVER_MS = 1_000;
 const REMEDY = 'Set run = "function" to have it called, or run = "program" to leave it to the module';
 const MAIN_MODULE_CHECK =
@@ -105,7 +105,10 @@ async function followMainModule(settings: PreloadSettings, heartbeat: NodeJS.Tim
   return call(exported, settings, heartbeat);
 }
 
-/** Whether the program has ended without calling its function. In doubt, the task fails, because a call could be lost or made twice. */
+/**
+ * Whether the driver must call the default function, because the program has ended without calling it. In doubt, the
+ * task fails, because a wrong guess would skip the call or make it twice.
+ */
 async function isLeftToDriver(
   main: TaskFunction,
   settings: PreloadSettings,
@@ -125,11 +128,12 @@ async function isLeftToDriver(
   if (checksMainModule(settings.module, main))
     return skip('the module checks whether it is the main module, which it is');
   let isStopping = false;
-  // A handler may let the program run out of work, which is no time to start more. Without one, a signal must still end it.
+  // After a stop signal, a handler may let the program run out of work, and the function must not be called then. A
+  // signal without a handler gets no listener, so that it still ends the process.
   for (const signal of STOP_SIGNALS)
     if (process.listenerCount(signal) > 0) process.prependOnceListener(signal, () => (isStopping = true));
-  const isAtWork = (): boolean => isStopping || hasServer() || hasRun() === true;
-  const allowExit = forbidSuccess(settings, doubt('the module has ended the process without calling it'), isAtWork);
+  const isWorking = (): boolean => isStopping || hasServer() || hasRun() === true;
+  const allowExit = forbidSuccess(settings, doubt('the module has ended the process without calling it'), isWorking);
   const hasEnded = await whenIdle(hasServer() ? SIDE_SERVER_MS : FAIL_AFTER_MS);
   allowExit();
   const isCalled = hasRun();
@@ -145,7 +149,7 @@ async function isLeftToDriver(
   return reason === undefined;
 }
 
-/** A check in a comment or inside of the function starts no work. */
+/** Whether the module checks that it is the main module. A check in a comment or inside the function does not count. */
 function checksMainModule(module: string, main: TaskFunction): boolean {
   try {
     const source = readFileSync(createRequire(module).resolve(module), 'utf8');
@@ -158,17 +162,17 @@ function checksMainModule(module: string, main: TaskFunction): boolean {
 
 async function serveUnlessServed(app: App, settings: PreloadSettings): Promise<void> {
   // The primary process of `cluster` listens on behalf of its workers, which also counts as a server.
-  const isTakenCareOf = (): boolean => isServed(app) || (hasServer() && !hasFreePort());
-  if (isTakenCareOf()) return undefined;
+  const isAlreadyServed = (): boolean => isServed(app) || (hasServer() && !hasFreePort());
+  if (isAlreadyServed()) return undefined;
   const hasEnded = await whenIdle(typeof taskPort() === 'number' ? SERVE_AFTER_MS : FAIL_AFTER_MS);
-  if (isTakenCareOf() || (hasEnded && Number(process.exitCode ?? 0) !== 0)) return undefined;
+  if (isAlreadyServed() || (hasEnded && Number(process.exitCode ?? 0) !== 0)) return undefined;
   if (!hasEnded || !hasConnected()) return serveApp(app);
   const cause =
     'The module has opened a connection, and has then ended without serving its app, as after a failed start';
   return fail(settings, `${cause}. Look at its log. If nothing has failed, call app.listen(process.env.PORT)`);
 }
 
-/** A class is a function too, but it cannot be called, and only its `prototype` is read-only. */
+/** Excludes classes, which cannot be called. Only a class has a read-only `prototype`. */
 const isFunction = (value: unknown): value is TaskFunction =>
   typeof value === 'function' && Object.getOwnPropertyDescriptor(value, 'prototype')?.writable !== false;
 
@@ -190,9 +194,9 @@ async function call(main: TaskFunction, settings: PreloadSettings, heartbeat: No
 }
 
 /** Turns an exit with the code 0 into a failure, until the returned function is called. */
-function forbidSuccess(settings: PreloadSettings, problem: string, isExcused?: () => boolean): () => void {
+function forbidSuccess(settings: PreloadSettings, problem: string, isExitAllowed?: () => boolean): () => void {
   const onExit = (code: number): void => {
-    if (code !== 0 || isExcused?.() === true) return;
+    if (code !== 0 || isExitAllowed?.() === true) return;
     markFailed(settings, problem);
   };
   process.once('exit', onExit);
@@ -205,7 +209,7 @@ function fail(settings: PreloadSettings, problem: string): void {
   exitAfterOutput(1);
 }
 
-/** The problem also goes to the log, because reports of failures quote that, and not the events. */
+/** Also writes the problem to the task's log, because reports of failures quote the log and not the events. */
 function markFailed(settings: PreloadSettings, problem: string): void {
   writeNote(settings, NOTE_FILES.call, problem);
   process.stderr.write(`${problem}.\n`);

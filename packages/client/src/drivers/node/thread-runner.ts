@@ -12,7 +12,7 @@ export interface ThreadDeps {
   readonly clock: Clock;
   /** Path of the thread's preload. */
   readonly program: string;
-  /** Default: asks the system. */
+  /** Measures the thread's demand for the CPU. Default: reads it from the system. */
   readonly observe?: typeof demandOfThread;
 }
 

@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { parentPort } from 'node:worker_threads';
 import { accompanyProgram, takeSettings } from './preload.js';
 
-/** Lets the agent see whether this thread waits for a CPU. Only Linux has it. */
+/** Reads the ID by which the agent sees whether this thread waits for a CPU. Only Linux has one. */
 function readKernelThreadId(): number | undefined {
   try {
     return Number(basename(readlinkSync('/proc/thread-self')));

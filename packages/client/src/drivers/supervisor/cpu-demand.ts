@@ -4,37 +4,38 @@ import { join } from 'node:path';
 import { CGROUP_ROOT, readCgroupFile, wordsOf } from '../../cgroups/cgroup-files.js';
 import { TICK_MS } from '../process-usage.js';
 
-/** What a task has got of the CPU, and whether it asks for more. */
+/** How much CPU time a task has used, and whether it wants more. */
 export interface CpuDemand {
-  /** CPU time so far. Only differences have a meaning. */
+  /** The CPU time used so far. Only the difference between two samples has a meaning. */
   readonly usedMs: number;
-  /** Whether it runs, waits for a CPU or is frozen. Otherwise it waits for something else. */
+  /** Whether the task runs, waits for a CPU or is frozen. Otherwise it is blocked on something else. */
   readonly wantsCpu: boolean;
 }
 
-/** A task chooses how many it has, and must not stall its observer. */
+/** The search is limited, because a task can start enough processes and threads to stall its observer. */
 const MAX_PROCESSES = 32;
 const MAX_THREADS = 64;
 
 type Stat = readonly string[] | undefined;
 
-// For the fields after the process name, see proc(5).
+// The indexes count from the field after the process name in proc(5): 0 is `state`, 11 and 12 are `utime` and `stime`,
+// and 13 and 14 are `cutime` and `cstime`.
 const isRunnable = (stat: Stat): boolean => stat?.[0] === 'R';
 const ticksToMs = (ticks: readonly string[] = []): number => ticks.reduce((ms, each) => ms + Number(each) * TICK_MS, 0);
 const ownMs = (stat: Stat): number => ticksToMs(stat?.slice(11, 13));
 const endedChildrenMs = (stat: Stat): number => ticksToMs(stat?.slice(13, 15));
 
 /** Other systems have no `/proc`, and some emulations of Linux report no CPU time in it. */
-const hasEvidence = (): boolean => ownMs(statOf(process.pid)) > 0;
+const reportsCpuTime = (): boolean => ownMs(statOf(process.pid)) > 0;
 
 const threadsDirectory = (pid: number): string => join(PROCESSES, `${pid}`, 'task');
 
 /**
- * Observes a process with its descendants and all their threads, because an event loop may wait for any of them.
- * @returns `undefined` if the system does not tell
+ * Samples a process with its descendants and all their threads, because an event loop may wait for any of them.
+ * @returns `undefined` if the system does not report CPU time
  */
 export function demandOfProcesses(root: number): CpuDemand | undefined {
-  if (!hasEvidence()) return undefined;
+  if (!reportsCpuTime()) return undefined;
   const pids = [root];
   // The loop also visits what it appends.
   for (const pid of pids) {
@@ -48,12 +49,12 @@ export function demandOfProcesses(root: number): CpuDemand | undefined {
 }
 
 /**
- * Observes a thread of this process.
- * @param id - its ID in the kernel. While that is unknown, all threads but the main one stand for it
- * @returns `undefined` if the system does not tell
+ * Samples a thread of this process.
+ * @param id - the thread's ID in the kernel. While it is unknown, all threads but the main one are sampled together
+ * @returns `undefined` if the system does not report CPU time
  */
 export function demandOfThread(id: number | undefined): CpuDemand | undefined {
-  if (!hasEvidence()) return undefined;
+  if (!reportsCpuTime()) return undefined;
   const { pid } = process;
   const stat = statOf(id ?? pid, threadsDirectory(pid));
   if (id !== undefined) return { usedMs: ownMs(stat), wantsCpu: isRunnable(stat) };
@@ -71,7 +72,7 @@ function hasRunnableThread(pid: number, { but }: { readonly but?: number } = {})
   }
 }
 
-/** The state of a frozen process is that of a sleeping one. */
+/** Asks the cgroup, because `/proc` shows a frozen process as sleeping. */
 function isFrozen(pid: number): boolean {
   const cgroups = readCgroupFile(join(PROCESSES, `${pid}`, 'cgroup'));
   const v1 = /^\d+:freezer:(.+)$/m.exec(cgroups)?.[1];

@@ -15,7 +15,7 @@ export interface RotatingFileOptions {
   readonly maxBytes: number;
   /** Owner of the files; default: the user of this process. */
   readonly owner?: { readonly uid: number; readonly gid: number } | undefined;
-  /** Where the times of the output are kept: the task's `recordsDirectory`. Default: nowhere. */
+  /** The directory for the timestamps of the output: the task's `recordsDirectory`. By default, none are kept. */
   readonly timesFolder?: string | undefined;
 }
 
@@ -53,7 +53,9 @@ export class RotatingFile {
     this.write(new Uint8Array());
   }
 
-  /** Never throws. @param timeMs - when the task has written the data, Unix milliseconds; default: unknown */
+  /**
+   * Appends output, and never throws. @param timeMs - when the task wrote it, in Unix milliseconds, if that is known
+   */
   write(data: Uint8Array, timeMs?: number): void {
     try {
       this.#file ??= using(this.#directory({ create: true }), (directory) => this.#openNewest(directory));

@@ -29,15 +29,15 @@ interface LogFile {
 
 interface OpenTimes {
   readonly descriptor: number;
-  /** That of the log file. */
+  /** The number of the log file. */
   readonly number: number;
   count: number;
   last: TimeSpan | undefined;
-  /** Whether the latest write has ended the last span. */
+  /** Whether the last span ends with the latest write, so that the next write can extend it. */
   isGrowing: boolean;
 }
 
-/** With this much output in each second, a whole log file keeps its times. With less, only the newer lines do. */
+/** One span is allowed for this many bytes of a log file. A task that writes less per second loses its oldest times. */
 const LOG_BYTES_PER_SPAN = 96;
 const MIN_SPANS = 64;
 const MAX_SPANS = 262_144;
@@ -55,7 +55,7 @@ export class TimesWriter {
 
   /**
    * Call this before the bytes are appended, so that a reader who follows the log finds their time.
-   * @param timeMs - `undefined` if it is unknown
+   * @param timeMs - when the bytes were written, or `undefined` if that is unknown
    */
   record(log: LogFile, length: number, timeMs: number | undefined): void {
     try {
@@ -121,7 +121,7 @@ function put(times: OpenTimes, index: number, span: TimeSpan): void {
   times.last = span;
 }
 
-/** New output must not get the times of bytes that were never written, or that have been deleted. */
+/** Cuts the spans to the size of the log, so that new output does not get the times of lost or deleted bytes. */
 function forgetBeyond(times: OpenTimes, size: number): void {
   const { last } = times;
   if (last === undefined || last.end <= size) return;
@@ -131,7 +131,9 @@ function forgetBeyond(times: OpenTimes, size: number): void {
   times.last = undefined;
 }
 
-/** Every span is true wherever it stands, so a reader may miss a time meanwhile, but gets no wrong one. */
+/**
+ * Each span is valid at any position in the file, so a concurrent reader may miss a time, but never gets a wrong one.
+ */
 function dropOlderHalf(times: OpenTimes): void {
   const kept = Math.floor(times.count / 2);
   const bytes = readFrom(times.descriptor, times.count - kept, kept);

@@ -23,7 +23,7 @@ interface RunWatch {
   readonly ended: Promise<TaskExit>;
   /** The task's `recordsDirectory`. */
   readonly records: string;
-  /** Whether the run is taken over, so that its pipes may hold output of any age. */
+  /** Whether this supervisor has taken the run over from another, so that its pipes may hold output of any age. */
   readonly isAdopted?: boolean;
 }
 

@@ -11,21 +11,21 @@ const LONG_BEAT_MS = 30_000;
 export const overdueReason = (heartbeatMs: number): string =>
   `no heartbeat for ${heartbeatMs} ms: raise config.heartbeat if the program may block its event loop for longer`;
 
-/** Tasks beat four times within their limit, so one that is silent for this part of it is late. */
-const LATE_PART = 0.3;
-const LOOKS_PER_LIMIT = 10;
-const MAX_LOOK_INTERVAL_MS = 1_000;
+/** A task sends four heartbeats within its limit, so one that is silent for this fraction of the limit is late. */
+const LATE_FRACTION = 0.3;
+const POLLS_PER_LIMIT = 10;
+const MAX_POLL_INTERVAL_MS = 1_000;
 
 export interface WatchdogDeps {
   readonly clock: Clock;
-  /** Only called while a heartbeat is late. Returns `undefined` if the system does not tell. */
+  /** Samples the task while a heartbeat is late. Returns `undefined` if the system does not report CPU time. */
   readonly observe: () => CpuDemand | undefined;
   readonly onOverdue: () => void;
 }
 
-/** The time since the last heartbeat, as of the latest look at the task. */
+/** The time since the last heartbeat, as of the latest poll. */
 interface Silence {
-  /** The part in which the task has run or was blocked. */
+  /** The part of that time in which the task has run or was blocked. */
   readonly countedMs: number;
   readonly demand: CpuDemand | undefined;
 }
@@ -48,7 +48,7 @@ export class Watchdog {
     this.#deps = deps;
     this.#lastMs = deps.clock.monotonic();
     this.#limitMs = ms;
-    if (ms > 0) this.#wait(ms * LATE_PART);
+    if (ms > 0) this.#wait(ms * LATE_FRACTION);
   }
 
   /** @param isLong - whether the next heartbeat gets extra time */
@@ -63,22 +63,22 @@ export class Watchdog {
   }
 
   #wait(ms: number): void {
-    this.#timer = this.#deps.clock.setTimer(ms, () => this.#look(ms));
+    this.#timer = this.#deps.clock.setTimer(ms, () => this.#poll(ms));
   }
 
-  #look(waitedMs: number): void {
+  #poll(waitedMs: number): void {
     const { clock, observe, onOverdue } = this.#deps;
     const silentMs = clock.monotonic() - this.#lastMs;
-    const lateMs = this.#ms * LATE_PART;
+    const lateMs = this.#ms * LATE_FRACTION;
     if (silentMs < lateMs) return this.#wait(Math.ceil(lateMs - silentMs));
     const before = this.#silence;
     if (before !== undefined && before.countedMs >= this.#limitMs) return onOverdue();
     const demand = observe();
     const usedMs = demand && before?.demand ? demand.usedMs - before.demand.usedMs : 0;
     const addedMs = Math.max(usedMs, demand?.wantsCpu === true ? 0 : waitedMs);
-    // Several threads use more CPU time than passes.
+    // The sum is capped, because several threads can use more CPU time than has elapsed.
     const countedMs = before === undefined ? lateMs : Math.min(before.countedMs + addedMs, silentMs);
     this.#silence = { countedMs, demand };
-    this.#wait(countedMs >= this.#limitMs ? GRACE_MS : Math.min(this.#ms / LOOKS_PER_LIMIT, MAX_LOOK_INTERVAL_MS));
+    this.#wait(countedMs >= this.#limitMs ? GRACE_MS : Math.min(this.#ms / POLLS_PER_LIMIT, MAX_POLL_INTERVAL_MS));
   }
 }

@@ -3,11 +3,13 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 
 export interface AddressWatchDeps {
-  /** Blocks until the server has news. */
+  /** A blocking query, which returns when the server's list differs from that version. */
   readonly read: (server: string, version: string, signal: AbortSignal) => Promise<AddressChanges>;
-  /** The node's current server first. */
+  /** Lists the servers, with the node's current one first. */
   readonly servers: () => readonly string[];
-  /** Gets the whole list, and the namespaces that the ingress serves. New nodes wait for their work until it has resolved. */
+  /**
+   * Receives the whole list, and the namespaces that the ingress serves. A new node gets no work until this resolves.
+   */
   readonly onChange: (addresses: ReadonlySet<string>, served: readonly string[] | undefined) => Promise<void>;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -25,7 +27,7 @@ export class AddressWatch {
   constructor(deps: AddressWatchDeps) {
     this.#deps = deps;
     const round = (signal: AbortSignal): Promise<number> => this.#poll(signal);
-    // Without a logger, because the heartbeats already report servers that do not answer.
+    // The duty gets no logger, because the heartbeats already report servers that do not answer.
     this.#duty = new Duty({ task: 'follow the addresses of the region', retry: RETRY, round }, { clock: deps.clock });
   }
 

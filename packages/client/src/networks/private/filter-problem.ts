@@ -3,7 +3,7 @@ import type { RunProgram } from '../../host/run-program.js';
 import { runNftScript } from '../nft-script.js';
 import { definition, elementsOf } from './filter-table.js';
 
-/** Why this agent cannot enforce private ports; `undefined` if it can. Changes nothing. */
+/** Explains why this agent cannot enforce private ports, or returns `undefined` if it can. It changes nothing. */
 export async function filterProblem(run: RunProgram): Promise<string | undefined> {
   if (process.platform !== 'linux') return 'it does not run Linux';
   if (process.getuid?.() !== 0) return 'its agent does not run as root';

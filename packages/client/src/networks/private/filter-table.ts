@@ -6,11 +6,11 @@ import { machineAddress } from './machine-address.js';
 export interface FilteredPorts {
   readonly tcp: readonly number[];
   readonly udp: readonly number[];
-  /** Anything that is not the address of a machine is ignored. */
+  /** The addresses that may connect. An entry that is not the address of a machine is ignored. */
   readonly admitted: Iterable<string>;
   /** Local addresses on which one of the ports stays open. */
   readonly except?: readonly Endpoint[];
-  /** Where tasks have the ports in networks of their own, to which a neighbour may have a route. */
+  /** The same ports inside the networks of tasks, to which a neighbouring machine may have a route. */
   readonly inner?: readonly Endpoint[];
 }
 
@@ -74,7 +74,7 @@ const chainsOf = (refusal: Refusal) => [
       'iif lo return',
       'ip saddr @admitted4 return',
       'ip6 saddr @admitted6 return',
-      // Tasks and containers, also on a bridge that an engine creates later.
+      // This rule admits tasks and containers, also on a bridge that an engine creates later.
       'meta iifkind "bridge" iif != @uplinks return',
       'ip daddr . th dport @open4 return',
       'ip6 daddr . th dport @open6 return',
@@ -83,9 +83,10 @@ const chainsOf = (refusal: Refusal) => [
   },
   {
     name: 'prerouting',
-    // After connection tracking (-200), and before DNAT (-100) changes the port.
+    // The priority puts the chain after connection tracking (-200), and before DNAT (-100) changes the port.
     hook: 'type filter hook prerouting priority -110;',
-    // To the tracking, a TCP connection that is older than this table looks new.
+    // TCP is matched by its flags, because connection tracking takes a connection that is older than this table for a
+    // new one.
     rules: Object.entries({ tcp: 'tcp flags & (syn | ack) == syn', udp: 'ct state new' }).flatMap(
       ([protocol, isNew]) => [
         `${protocol} dport @${protocol}_ports ${isNew} fib daddr type local jump outsiders`,
@@ -96,10 +97,10 @@ const chainsOf = (refusal: Refusal) => [
   },
 ];
 
-/** Succeeds also if there is no such table. */
+/** The commands that delete a table. They also succeed if the table does not exist. */
 export const deletion = (name: string): readonly string[] => [`add table inet ${name}`, `delete table inet ${name}`];
 
-/** Replaces the table. */
+/** The commands that replace a table. */
 export const definition = (name: string, refusal: Refusal, elements: Elements): readonly string[] => [
   ...deletion(name),
   `table inet ${name} {`,
@@ -109,7 +110,7 @@ export const definition = (name: string, refusal: Refusal, elements: Elements): 
   ...changes(name, undefined, elements),
 ];
 
-/** Adds and deletes only the elements that differ. */
+/** The commands that add and delete only the elements that differ. */
 export const changes = (name: string, before: Elements | undefined, after: Elements): readonly string[] =>
   SETS.flatMap((set) =>
     Object.entries({

@@ -9,8 +9,8 @@ for (const range of ['0.0.0.0/8', '127.0.0.0/8', '169.254.0.0/16', '224.0.0.0/3'
 }
 
 /**
- * The single spelling of an address that a machine can have; `undefined` for any other text. The result has only
- * digits, dots and colons, whoever wrote the text.
+ * Returns the canonical form of an address that a machine can have, and `undefined` for any other text. The result has
+ * only digits, dots and colons, so it is safe in a script even if the text is untrusted.
  */
 export function machineAddress(text: string): string | undefined {
   const plain = text.replace(/^::ffff:(?=\d+\.)/i, '');

@@ -1,4 +1,5 @@
-// A private port is closed on all addresses, because most tasks listen on all. That must not hit anybody else.
+// A private port is closed on all addresses, because most tasks listen on all. These rules keep that from cutting off
+// other programs that use the same port number.
 import type { AllocatedPort } from '@steppe/domain';
 import type { Listener } from '../../ports/tcp-listeners.js';
 import type { FilteredPorts } from './filter-table.js';
@@ -29,7 +30,7 @@ export function claimPorts(ports: readonly AllocatedPort[], { sockets, publicPor
       refuse('another program on this node');
   }
   const values = ports.map(({ value }) => value);
-  // The exceptions for other allocations end with those.
+  // The sockets of other allocations are left out, because their exceptions must end when those allocations do.
   const ofPrograms = sockets.filter(
     ({ host, port }) =>
       values.includes(port) && !publicPorts.some((each) => each.value === port && each.hostIp === host),
@@ -37,7 +38,10 @@ export function claimPorts(ports: readonly AllocatedPort[], { sockets, publicPor
   return { ports: values, except: ofPrograms.map(({ host: address, port }) => ({ address, port })) };
 }
 
-/** @param held - the private ports with their own addresses, on which nobody else can open them */
+/**
+ * Computes the ports and exceptions of the firewall table.
+ * @param held - the private ports with their own addresses, on which no exception may open them
+ */
 export function closedPorts(
   claims: readonly Claim[],
   held: readonly AllocatedPort[],

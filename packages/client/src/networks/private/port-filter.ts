@@ -30,7 +30,7 @@ interface PortFilterDeps {
 }
 
 const INTERVAL_MS = 10_000;
-/** The search for sshd reads the descriptors of all processes. */
+/** The ports of SSH are cached for this long, because the search for sshd reads the descriptors of all processes. */
 const SSH_INTERVAL_MS = 60_000;
 
 /**
@@ -44,7 +44,7 @@ export class PortFilter {
   readonly #queue = new SerialQueue();
   readonly #repairs: Duty;
   #wanted: FilteredPorts | undefined;
-  /** `undefined` while the content of the table is unknown. */
+  /** The content of the table, or `undefined` while it is unknown. */
   #written: Elements | undefined;
   #ssh: { readonly ports: Promise<ReadonlySet<number>>; readonly untilMs: number } | undefined;
 
@@ -57,7 +57,9 @@ export class PortFilter {
     this.#repairs = new Duty({ task, intervalMs: INTERVAL_MS, delayMs: INTERVAL_MS, round }, deps);
   }
 
-  /** Resolves when the rules are in force, or rejects with the message of nft. Either way, repairs follow. */
+  /**
+   * Resolves when the rules are in force, or rejects with the message of nft. In both cases, periodic repairs begin.
+   */
   apply(ports: FilteredPorts): Promise<void> {
     if (this.#wanted === undefined) this.#repairs.start();
     this.#wanted = { ...ports, admitted: [...ports.admitted] };
@@ -80,7 +82,7 @@ export class PortFilter {
     });
   }
 
-  /** The ports that this table leaves open, whatever is asked of it. */
+  /** The ports of SSH, which this table always leaves open. */
   sshPorts(): Promise<ReadonlySet<number>> {
     const nowMs = this.#deps.clock.monotonic();
     if (this.#ssh === undefined || nowMs >= this.#ssh.untilMs)
@@ -109,13 +111,15 @@ export class PortFilter {
     const before = this.#written;
     const replace = (): Promise<void> => runNftScript(this.#run, definition(table, refusal, elements));
     this.#written = undefined;
-    // Changes fail if somebody has deleted the table.
+    // An incremental update fails if somebody has deleted the table, which is then replaced as a whole.
     await (before === undefined ? replace() : runNftScript(this.#run, changes(table, before, elements)).catch(replace));
     this.#written = elements;
   }
 }
 
-/** The bridges through which other machines arrive: those with the default route, or with more than containers. */
+/**
+ * Finds the bridges through which other machines arrive: one with the default route, or with a port that is no veth.
+ */
 async function findUplinks(run: RunProgram): Promise<readonly number[]> {
   const links = await readLinks(run);
   const routed = defaultRouteDevice(await readText('/proc/net/route').catch(() => ''));

@@ -13,14 +13,14 @@ export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePor
     if (address) await ports.cover(allocation.current(), '', addressIpv6 ? [address, addressIpv6] : [address], {});
   };
   const update = (): void => {
-    // The filter repeats what has failed.
+    // An error can be ignored, because the filter retries by itself.
     if (findProblem() === undefined)
       void ports
         .update(allocation.current())
         .then(coverGroup)
         .catch(() => undefined);
   };
-  const tell = (problem: string | undefined): void => {
+  const reportProblem = (problem: string | undefined): void => {
     const event = RUNNER_EVENTS.privatePorts(problem);
     for (const task of allocation.tasks()) {
       const last = task.state().events.findLast(({ type }) => type === event.type);
@@ -29,12 +29,12 @@ export function privatePortsHook(allocation: AllocHookContext, ports: PrivatePor
   };
   return {
     setUp: async ({ signal }) => {
-      // An update in place has put it behind the ingress.
+      // Running tasks mean that an update in place has put the allocation behind the ingress.
       if (!isRestored && allocation.tasks().some((task) => task.running() !== undefined)) return update();
       const problem = findProblem();
       if (problem === undefined) await ports.claim(allocation.current(), { isRestored, signal });
       // Without a claim, the node does not learn what the ingress serves.
-      if (!signal.aborted && privatePortsOf(allocation.current(), false).length > 0) tell(problem);
+      if (!signal.aborted && privatePortsOf(allocation.current(), false).length > 0) reportProblem(problem);
     },
     prepare: coverGroup,
     updated: update,

@@ -15,7 +15,7 @@ type Assigned = Pick<AssignedAllocation, 'allocation' | 'job'>;
 
 interface PrivatePortsDeps extends Pick<AddressWatchDeps, 'read' | 'servers'> {
   readonly filter: Pick<PortFilter, 'apply' | 'remove' | 'stop' | 'sshPorts'>;
-  /** `undefined` if no later agent takes over the tasks. */
+  /** The file that stores the claims, or `undefined` if no later agent will take over the tasks. */
   readonly file: string | undefined;
   /** The allocations that have not ended. */
   readonly live: () => readonly Assigned[];
@@ -27,14 +27,17 @@ interface PrivatePortsDeps extends Pick<AddressWatchDeps, 'read' | 'servers'> {
 const portsOf = ({ allocation: { allocatedResources } }: Assigned): readonly AllocatedPort[] =>
   allocatedResources === undefined ? [] : allPortsOf(allocatedResources);
 
-/** @param isServed - whether the ingress serves its namespace */
+/** The ports of an allocation that must be closed. @param isServed - whether the ingress serves its namespace */
 export function privatePortsOf(assigned: Assigned, isServed: boolean): readonly AllocatedPort[] {
   const group = groupOf(assigned);
   const labels = group === undefined ? [] : privateLabels(assigned.job, group, isServed);
   return labels.length === 0 ? [] : portsOf(assigned).filter(({ label }) => labels.includes(label));
 }
 
-/** Only dynamic ports, which belong to nobody else, so that they can be closed unchecked while their tasks run. */
+/**
+ * The ports that are private while the ingress serves the namespace. Only dynamic ports count, because nobody else uses
+ * them, so they can be closed without a check while their tasks run.
+ */
 function routedOf(assigned: Assigned): NonNullable<Claim['routed']> {
   const group = groupOf(assigned);
   const fixed = group === undefined ? [] : staticPortsOf(group);
@@ -45,8 +48,9 @@ function routedOf(assigned: Assigned): NonNullable<Claim['routed']> {
 const isOfIngress = ({ allocation }: Assigned): boolean => isIngress(allocation.namespace, allocation.jobId);
 
 /**
- * Admits only the region's machines to the private ports of this node's allocations. Without any, the node has no table
- * and follows no addresses. Without addresses, the ports stay open, because the ingress must reach them.
+ * Admits only the region's machines to the private ports of this node's allocations. A node without private ports has
+ * no firewall table, and does not follow the addresses. While the addresses are unknown, the ports stay open, because
+ * the ingress must reach them.
  */
 export class PrivatePorts {
   readonly #deps: PrivatePortsDeps;
@@ -58,16 +62,16 @@ export class PrivatePorts {
   /** Resolves when a server has answered, or the addresses have been loaded; `undefined` while none are followed. */
   #answered: Deferred<void> | undefined;
   #stored = '';
-  /** What the table has; empty if there is none, and `undefined` if that is unknown. */
+  /** The content of the table as JSON. It is empty if there is no table, and `undefined` if the content is unknown. */
   #applied: string | undefined;
   #isStopped = false;
 
   constructor(deps: PrivatePortsDeps) {
     this.#deps = deps;
-    this.#watch = new AddressWatch({ ...deps, onChange: (...news) => this.#admit(...news) });
+    this.#watch = new AddressWatch({ ...deps, onChange: (addresses, served) => this.#admit(addresses, served) });
   }
 
-  /** Called before the allocations are restored. */
+  /** Reads the stored claims. Call it before the allocations are restored. */
   async load(): Promise<void> {
     const { file } = this.#deps;
     if (file === undefined) return;
@@ -77,7 +81,7 @@ export class PrivatePorts {
     if (this.#claims.size > 0) this.#follow().resolve();
   }
 
-  /** Called when they have been restored. Forgets those that have ended meanwhile. */
+  /** Releases the claims of allocations that have ended meanwhile. Call it after the allocations are restored. */
   prune(): void {
     const live = new Set(this.#deps.live().map(({ allocation }) => allocation.id));
     for (const id of this.#claims.keys()) if (!live.has(id)) void this.release(id);
@@ -86,7 +90,7 @@ export class PrivatePorts {
 
   /**
    * Resolves when the rules are in force. Rejects if a port belongs to somebody else, or nft fails.
-   * @param options - `isRestored`: its tasks may be running, and must not wait for servers
+   * @param options - with `isRestored`, the tasks may already be running, so the call does not wait for the servers
    */
   async claim(
     assigned: Assigned,
@@ -102,7 +106,7 @@ export class PrivatePorts {
     await this.#sync();
   }
 
-  /** Called for another version of the job, whose tags may differ. Never rejects. */
+  /** Applies a new version of the job, whose tags may differ. Never rejects. */
   async update(assigned: Assigned): Promise<void> {
     const [{ id }, routed] = [assigned.allocation, routedOf(assigned)];
     if (!this.#claims.has(id) && routed.ports.length === 0) return;
@@ -111,7 +115,10 @@ export class PrivatePorts {
     await this.#trySync();
   }
 
-  /** Closes the ports at the addresses of a task too. @param mapped - ports in the task by label, where its driver has chosen them */
+  /**
+   * Also closes the ports at the addresses of a task's own network.
+   * @param mapped - the ports inside the task by label, if its driver has chosen them
+   */
   async cover(
     assigned: Assigned,
     task: string,
@@ -127,7 +134,7 @@ export class PrivatePorts {
     await this.#sync();
   }
 
-  /** Never rejects. */
+  /** Reopens the ports of an allocation. Never rejects. */
   async release(allocId: string): Promise<void> {
     if (!this.#claims.delete(allocId)) return;
     if (this.#claims.size === 0) {
@@ -137,7 +144,7 @@ export class PrivatePorts {
     await this.#trySync();
   }
 
-  /** Called for each change of an allocation, which may have the number of a private port on another address. */
+  /** Call this for each change of an allocation, which may use the number of a private port on another address. */
   changed(assigned: Assigned): void {
     const isShared = ({ value }: AllocatedPort): boolean =>
       [...this.#claims].some(([id, claim]) => id !== assigned.allocation.id && this.#closedBy(claim).includes(value));
@@ -160,11 +167,11 @@ export class PrivatePorts {
   async #newClaim(assigned: Assigned, isRestored: boolean): Promise<Claim> {
     const { filter, readSockets } = this.#deps;
     const ports = privatePortsOf(assigned, false);
-    // The sockets may be its own. The ingress stops the tasks that have taken its ports.
+    // The sockets of a restored allocation may be its own. The ingress stops the tasks that have taken its ports.
     if (isRestored || ports.length === 0 || isOfIngress(assigned))
       return { ports: ports.map(({ value }) => value), except: [] };
     const [all, sshPorts] = await Promise.all([readSockets(), filter.sshPorts()]);
-    // What is private already can be shared, as with `ignore_collision`.
+    // A port that is already private can be shared, as with `ignore_collision`.
     const sockets = all.filter(
       ({ host, port }) =>
         ![...this.#claims.values()].some(
@@ -202,14 +209,14 @@ export class PrivatePorts {
     answered?.resolve();
   }
 
-  /** The filter repeats what has failed. */
+  /** Only logs a failure, because the filter retries by itself. */
   #trySync(): Promise<void> {
     return this.#sync().catch((error: unknown) =>
       this.#deps.logger.warn('failed to update the rules for private ports', { error: errorMessage(error) }),
     );
   }
 
-  /** Makes the file and the kernel agree with the claims. The file has every claim that the table may have. */
+  /** Makes the file and the kernel agree with the claims. The order keeps every claim of the table in the file. */
   #sync(): Promise<void> {
     return this.#queue.run(async () => {
       if (this.#isStopped) return;

@@ -1,0 +1,61 @@
+// `steppe doctor -watch`.
+import type { ConnectionOptions } from '@steppe/api/node';
+import { createDelivery, digest, noticeText, watchRegion } from '@steppe/operations/alerts/internal';
+import { collectMachineFacts, type DoctorProgram, type Installation } from '@steppe/operations/diagnosis/internal';
+import { SystemClock } from '@steppe/runtime';
+import { makeDirectoryDurably, replaceFile, userDirectory } from '@steppe/runtime/internal';
+import type { FlagValues } from '@steppe/values';
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { readReceiver, type RECEIVER_FLAGS } from '../notifications/receiver-flags.js';
+import type { CliIo } from '../shared/cli-io.js';
+import { connectionOf, UsageError, type CLIENT_FLAGS } from '../shared/command.js';
+import { untilInterrupted } from '../shared/until-interrupted.js';
+
+interface WatchCommand {
+  readonly flags: FlagValues<typeof CLIENT_FLAGS & typeof RECEIVER_FLAGS>;
+  readonly io: CliIo;
+  readonly program: DoctorProgram;
+  readonly installations: readonly Installation[];
+  readonly skip: ReadonlySet<string>;
+  readonly connect: () => Promise<ConnectionOptions>;
+}
+
+export async function runWatch({ flags, io, program, installations, skip, connect }: WatchCommand): Promise<void> {
+  const clock = new SystemClock();
+  const receiver = await readReceiver(flags, io);
+  const { send, ping } = createDelivery(receiver, clock);
+  const directory = userDirectory('XDG_DATA_HOME', io.environment);
+  if (directory === undefined)
+    throw new UsageError('-watch needs a directory for its state: set HOME or XDG_DATA_HOME');
+  await makeDirectoryDurably(directory);
+  // What one receiver was told about one region is news to every other.
+  const { address, region } = connectionOf({ flags, io: { environment: io.environment } });
+  const file = join(directory, `watch-${digest(address, region, receiver.webhook ?? '')}.json`);
+  const caller = { program: askingOnce(program), environment: io.environment };
+  const connection = await connect();
+  io.writeError(`Watching the region. What was told is kept in ${file}.\n`);
+  await untilInterrupted(io, (signal) =>
+    watchRegion({
+      connection,
+      reconnect: connect,
+      store: {
+        load: async () => (existsSync(file) ? readFileSync(file, 'utf8') : undefined),
+        save: (text) => replaceFile(file, text),
+      },
+      send: send ?? (async (notice) => io.writeOut(`${new Date().toISOString()} ${noticeText(notice)}\n\n`)),
+      ping,
+      inspectMachine: (deadline) => collectMachineFacts(installations, caller, deadline),
+      warn: (line) => io.writeError(`Warning: the watcher: ${line}\n`),
+      signal,
+      clock,
+      skip,
+    }),
+  );
+}
+
+/** Once etcd has run, it is not started again for each look. */
+function askingOnce({ name, findEtcd }: DoctorProgram): DoctorProgram {
+  let found: unknown;
+  return { name, ...(findEtcd && { findEtcd: async (...args) => (found ??= await findEtcd(...args)) }) };
+}

@@ -1,0 +1,218 @@
+import { expect, test } from '@jest/globals';
+import { connectionOptions } from '@steppe/api/node/internal';
+import { updateBackupRecord } from '@steppe/apps/internal';
+import { POLL_MS, Watcher, type Notice } from '@steppe/operations/alerts/internal';
+import { skippedChecks } from '@steppe/operations/diagnosis/internal';
+import { SimClock } from '@steppe/testing';
+import { broken, CRON, denied, Shop } from '../testing/shop.js';
+
+const CANARY = 'canary-7f3a';
+const DOCTOR = `
+  agent { policy = "read" }
+  node { policy = "read" }
+  operator { policy = "read" }
+  plugin { policy = "read" }
+  namespace "*" { capabilities = ["list-jobs", "read-job"] }`;
+
+class Watch {
+  readonly notices: Notice[] = [];
+  readonly paths: string[] = [];
+  readonly #clock = new SimClock();
+  #watcher!: Watcher;
+  #token = '';
+  #nowMs = 0;
+  stored: string | undefined;
+  isDown = false;
+  pings = 0;
+
+  static async start(shop: Shop): Promise<Watch> {
+    const watch = new Watch(shop);
+    await shop.useToken(DOCTOR);
+    watch.#token = shop.environment['NOMAD_TOKEN'] ?? '';
+    shop.environment['NOMAD_TOKEN'] = shop.server.token;
+    shop.node.exitMessage = CANARY;
+    // A simulated node has no agent, so the server answers for it.
+    const diagnostics = { Time: new Date().toJSON(), Disks: watch.disks };
+    shop.intercept['GET /v1/agent/self'] = ({ query: { node_id } }) =>
+      node_id === undefined ? undefined : { body: { stats: { client: { node_id } } } };
+    shop.intercept['GET /v1/agent/diagnostics'] = ({ query }) =>
+      'node_id' in query ? { body: diagnostics } : undefined;
+    shop.intercept['*'] = ({ path }) => void watch.paths.push(path);
+    watch.restart();
+    expect(await watch.look(1)).toEqual([]);
+    return watch;
+  }
+
+  readonly disks: object[] = [];
+
+  constructor(readonly shop: Shop) {}
+
+  restart(): void {
+    this.#watcher = new Watcher({
+      connection: connectionOptions({ address: this.shop.address, token: this.#token }, {}),
+      store: { load: async () => this.stored, save: async (text) => void (this.stored = text) },
+      send: async (notice) => {
+        if (this.isDown) throw new Error('down');
+        this.notices.push(notice);
+      },
+      ping: async () => void (this.pings += 1),
+      warn: () => undefined,
+      signal: new AbortController().signal,
+      clock: Object.assign(this.#clock, { monotonic: () => this.#nowMs, now: Date.now }),
+      skip: skippedChecks([
+        'security,agents.versions,servers.storage,servers.backups,agents.clock,agents.limits,agents.health',
+      ]),
+    });
+  }
+
+  /** By default for 100 seconds. @returns a line for each notice */
+  async look(times = 5): Promise<readonly string[]> {
+    const from = this.notices.length;
+    for (let n = 0; n < times; n += 1) {
+      this.#nowMs += POLL_MS;
+      await this.#watcher.poll();
+    }
+    expect(JSON.stringify([this.notices, this.stored])).not.toContain(CANARY);
+    return this.notices
+      .slice(from)
+      .map(({ began, ended }) =>
+        [
+          ...began.map(({ subject, cause }) => `${subject}: ${cause}`),
+          ...ended.map(({ subject }) => `ended ${subject}`),
+        ].join(' | '),
+      );
+  }
+}
+
+test('a failed cron run is told once, also between two looks, after a restart and to a receiver that was down', async () => {
+  const shop = await Shop.deployed(CRON);
+  const watch = await Watch.start(shop);
+  const launch = async (fate: 'failed' | 'complete'): Promise<string> => {
+    shop.node.batch = fate;
+    return shop.launch();
+  };
+  await launch('failed');
+  await launch('complete');
+  const told = [expect.stringMatching(/^job shop\/cron-sums in default: Last run: Task "app"[^|]*$/)];
+  expect(await watch.look()).toEqual(told);
+  expect(await watch.look(1)).toEqual(['ended job shop/cron-sums in default']);
+
+  await launch('failed');
+  watch.isDown = true;
+  expect(await watch.look()).toEqual([]);
+  watch.isDown = false;
+  expect(await watch.look(1)).toEqual(told);
+  watch.restart();
+  for (const id of shop.jobIds().filter((each) => each.startsWith('shop/cron-sums/'))) await shop.purge(id);
+  expect(await watch.look()).toEqual([]);
+  await launch('complete');
+  expect(await watch.look()).toEqual(['ended job shop/cron-sums in default']);
+});
+
+test('a slow deployment is not told, and a reverted one once, until a release succeeds', async () => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  shop.node.rollout = 'starting';
+  await shop.write({ 'server.js': '1' }).succeed('deploy -detach');
+  expect(await watch.look()).toEqual([]);
+  shop.node.rollout = 'failing';
+  await shop.write({ 'server.js': '2' }).succeed('deploy -detach');
+  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop in default: [^|]*was reverted[^|]*$/)]);
+  await shop.api.put('/v1/system/gc', {});
+  await shop.server.settle();
+  expect(await watch.look()).toEqual([]);
+  shop.node.rollout = 'healthy';
+  await shop.write({ 'server.js': '3' }).succeed('deploy');
+  expect(await watch.look()).toEqual(['ended job shop in default']);
+});
+
+test('a failed pre-deploy step is one finding', async () => {
+  const shop = await Shop.deployed({ release: 'migrate' });
+  const watch = await Watch.start(shop);
+  shop.node.batch = 'failed';
+  await shop.write({ 'server.js': '1' }).run('deploy');
+  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop\/\S+ in default: [^|]*$/)]);
+});
+
+test('a lost node is one notice with the app that lacks its volume, and its full disk does not end meanwhile', async () => {
+  const shop = await Shop.deployed({ volumes: { data: '/data' } });
+  const watch = await Watch.start(shop);
+  watch.disks.push({ Path: '/data', SizeBytes: 1e9, AvailableBytes: 5e7 });
+  expect(await watch.look()).toEqual([expect.stringMatching(/^node .*file system of \/data/)]);
+  await shop.node.setStatus('down');
+  await shop.server.settle();
+  expect(await watch.look()).toEqual([
+    expect.stringMatching(/^node .*It is down.* \| job shop in default: .*its data[^|]*$/),
+  ]);
+  watch.disks.length = 0;
+  await shop.node.register();
+  await shop.server.settle();
+  expect(await watch.look()).toEqual([expect.stringMatching(/^(ended [^|]*\|? ?){3}$/)]);
+});
+
+test('a missed backup is told until the next one is good', async () => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() - 3_600_000 });
+  expect(await watch.look()).toEqual([expect.stringMatching(/^[^|]* is missing$/)]);
+  await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() + 3_600_000 });
+  expect(await watch.look()).toEqual([expect.stringMatching(/^ended [^|]*$/)]);
+});
+
+test('the remedy for a failed cron run launches another', async () => {
+  const shop = await Shop.deployed(CRON);
+  shop.node.batch = 'failed';
+  await shop.launch();
+  expect((await shop.run('doctor')).out).toContain('`steppe job periodic force -namespace=default shop/cron-sums`');
+});
+
+test('a paused cron task is told, which only the health of its app finds', async () => {
+  const shop = await Shop.deployed(CRON);
+  const watch = await Watch.start(shop);
+  await shop.succeed('job stop -yes -detach shop/cron-sums');
+  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop\/cron-sums in default: [^|]*is paused[^|]*$/)]);
+});
+
+test.each([
+  ['-webhook=http://127.0.0.1:1', '-webhook needs -watch'],
+  ['-watch -json', '-json cannot be combined with -watch'],
+  ['-watch', 'set HOME or XDG_DATA_HOME'],
+])('doctor %s is refused', async (flags, error) => {
+  const shop = await Shop.create();
+  expect(await shop.run(`doctor ${flags}`)).toMatchObject({ code: 3, error: expect.stringContaining(error) });
+});
+
+test('a drain and the restart of its machine are not told', async () => {
+  const shop = await Shop.deployed({ volumes: { data: '/data' } });
+  const watch = await Watch.start(shop);
+  await shop.succeed(`node drain -enable -yes -force -detach ${shop.node.id}`);
+  expect(await watch.look()).toEqual([]);
+  await shop.node.setStatus('down');
+  await shop.server.settle();
+  expect(await watch.look()).toEqual([]);
+});
+
+test.each([
+  ['GET /v1/agent/health', broken],
+  ['GET /v1/jobs/health', denied],
+])('if %s fails for long, that is told, no ping is sent, and nothing ends', async (route, reply) => {
+  const shop = await Shop.deployed(CRON);
+  const watch = await Watch.start(shop);
+  shop.node.batch = 'failed';
+  await shop.launch();
+  expect(await watch.look()).toHaveLength(1);
+  expect(watch.pings).toBe(2);
+  shop.intercept[route] = reply;
+  expect(await watch.look()).toEqual([]);
+  expect(await watch.look(6)).toEqual([expect.stringMatching(/^the region: Its watcher[^|]*$/)]);
+  expect(watch.pings).toBe(2);
+  Reflect.deleteProperty(shop.intercept, route);
+  expect(await watch.look()).toEqual(['ended the region']);
+});
+
+test('only the first look reads the jobs of apps', async () => {
+  const watch = await Watch.start(await Shop.deployed());
+  expect(watch.paths.splice(0)).toContain('/v1/job/shop');
+  await watch.look(1);
+  expect(watch.paths).not.toContain('/v1/job/shop');
+});

@@ -1,0 +1,84 @@
+import { expect, test } from '@jest/globals';
+import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
+import { join } from 'node:path';
+import { Issuer, type Wish } from './issuer.js';
+import { createKeyPair } from './test-key-pair.js';
+
+const SHARES = new Map([
+  ['a', 20],
+  ['b', 20],
+]);
+const wishOf = (host: string, changes: Partial<Wish> = {}): Wish => ({
+  host,
+  namespace: host.slice(-1),
+  dueMs: 0,
+  untilMs: 0,
+  isRenewal: false,
+  ...changes,
+});
+const MANY = Array.from({ length: 1_000 }, (_, at) => wishOf(`${at}.a`));
+
+/** Unless the authority has a certificate, every order fails. The names of the namespace `a` never resolve. */
+function start(file = join(createTempDirectory(), 'orders.json')) {
+  const [clock, logger] = [new SimClock(), new RecordingLogger()];
+  const world = { isDown: false, address: '192.0.2.1', pair: undefined as { chain: string; key: string } | undefined };
+  const ordered: string[] = [];
+  const issuer = new Issuer(
+    { server: '', file },
+    {
+      clock,
+      logger,
+      loggerOf: () => logger,
+      prepare: () => Promise.resolve(''),
+      acme: {
+        open: () => (world.isDown ? Promise.reject(new Error('down')) : Promise.resolve({} as never)),
+        order: (_, host) => (
+          ordered.push(host), world.pair ? Promise.resolve(world.pair) : Promise.reject(new Error('no'))
+        ),
+      },
+      lookUp: (host) => (host.endsWith('a') ? new Promise(() => undefined) : Promise.resolve([world])),
+      onIssued: () => undefined,
+    },
+  );
+  issuer.start();
+  return { clock, logger, world, ordered, issuer, file };
+}
+
+test('a share outlasts a restart, and its namespace is told once', async () => {
+  const first = start();
+  first.issuer.want(MANY, SHARES);
+  await first.clock.advance(60_000);
+  expect([first.ordered.length, first.issuer.isWaiting('999.a')]).toEqual([20, true]);
+  expect(first.logger.lines.filter(({ message }) => message.startsWith('orders wait'))).toHaveLength(1);
+  const second = start(first.file);
+  second.issuer.want([...MANY.slice(500), wishOf('new.b')], SHARES);
+  await second.clock.advance(1_000);
+  expect(second.ordered).toEqual(['new.b']);
+});
+
+test('an outage of the authority uses up no attempt', async () => {
+  const { clock, world, ordered, issuer } = start();
+  world.isDown = true;
+  issuer.want([wishOf('new.b')], SHARES);
+  await clock.advance(1_800_000);
+  world.isDown = false;
+  await clock.advance(15_000);
+  expect(ordered).toEqual(['new.b']);
+});
+
+test('a corrected name is ordered again while the lookups of another namespace hang', async () => {
+  const { clock, world, ordered, issuer } = start();
+  issuer.want([...MANY.slice(0, 30), wishOf('new.b')], SHARES);
+  await clock.advance(20_000);
+  world.address = '192.0.2.2';
+  await clock.advance(20_000);
+  expect(ordered.filter((host) => host === 'new.b')).toHaveLength(2);
+});
+
+test('a renewal begins when it is due, and one that is due on arrival does not repeat at once', async () => {
+  const { clock, world, ordered, issuer } = start();
+  world.pair = await createKeyPair('old.b', clock.now(), 600_000);
+  const wishes = [wishOf('old.b', { isRenewal: true, dueMs: clock.now() + 80_000, untilMs: clock.now() + 120_000 })];
+  const after = async (ms: number) => (issuer.want(wishes, SHARES), await clock.advance(ms), ordered.length);
+  expect([await after(75_000), await after(10_000), await after(200_000), await after(100_000)]).toEqual([0, 1, 1, 2]);
+});

@@ -1,0 +1,61 @@
+import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
+import { isIP } from 'node:net';
+import type { Certificate } from '../job/certificates.js';
+import { CHALLENGE_PATH } from '../job/layout.js';
+import type { RouteTable } from './route-table.js';
+
+const TEN_YEARS_MS = 3_650 * 86_400_000;
+const DEFAULT_NAME = 'no-certificate.invalid';
+
+export type KeyPair = Pick<Certificate, 'chain' | 'key'>;
+
+interface ProxyOptions {
+  readonly certificates: readonly KeyPair[];
+  readonly defaultCertificate: KeyPair;
+  readonly issuerPort: number;
+  /** The ranges from which the tasks and containers of this node connect. */
+  readonly localRanges: readonly string[];
+}
+
+/** For Traefik's file provider: all that does not depend on jobs. It has no text of a tag. */
+export function proxyConfig(
+  { NodeAddresses }: RouteTable,
+  { certificates, defaultCertificate, issuerPort, localRanges }: ProxyOptions,
+): object {
+  const nodes = NodeAddresses.filter((address) => isIP(address) !== 0 && !address.includes('%'));
+  return {
+    http: {
+      routers: {
+        challenges: { rule: `PathPrefix(\`${CHALLENGE_PATH}\`)`, entryPoints: ['web'], service: 'issuer' },
+      },
+      services: {
+        unavailable: { loadBalancer: { passHostHeader: true } },
+        issuer: { loadBalancer: { servers: [{ url: `https://127.0.0.1:${issuerPort}` }], serversTransport: 'issuer' } },
+      },
+      // Whoever else listens on that port lacks the key.
+      serversTransports: { issuer: { serverName: DEFAULT_NAME, rootCAs: [defaultCertificate.chain] } },
+      middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
+    },
+    // Without a server, it closes each connection.
+    tcp: { services: { unavailable: { loadBalancer: { proxyProtocol: { version: 2 } } } } },
+    tls: {
+      options: { http1: { alpnProtocols: ['http/1.1'] } },
+      ...(certificates.length > 0 && { certificates: certificates.map(filesOf) }),
+      stores: { default: { defaultCertificate: filesOf(defaultCertificate) } },
+    },
+  };
+}
+
+const filesOf = ({ chain, key }: KeyPair): object => ({ certFile: chain, keyFile: key });
+
+/**
+ * An untrusted certificate for the names that have none. Without it, Traefik generates an RSA key before it applies any change
+ * of routes, which on a busy node can outlast the shutdown delay of an instance.
+ */
+export async function createDefaultCertificate(nowMs: number): Promise<KeyPair> {
+  const lifetime = { nowMs, lifetimeMs: TEN_YEARS_MS };
+  const key = createKey();
+  const request = await createCertificateRequest(key);
+  const ca = await createCa({ name: 'Steppe ingress', ...lifetime });
+  return { chain: await issueCertificate({ request, dnsNames: [DEFAULT_NAME], ...lifetime }, ca), key };
+}

@@ -1,0 +1,306 @@
+import {
+  UnexpectedResponse,
+  type AgentMember,
+  type ApiClient,
+  type CSIPlugin,
+  type CSIVolumeListStub,
+  type NodeListStub,
+  type OperatorHealthReply,
+  type Page,
+  type RaftServer,
+  type RequestOptions,
+} from '@steppe/api';
+import { reportIn, unlessMissing } from '@steppe/api/internal';
+import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
+import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
+import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
+import { isObject } from '@steppe/values/internal';
+import { json } from 'node:stream/consumers';
+import * as v from 'valibot';
+import { RECORDS_QUERY, recordsIn, type BackupRecords } from '../../backups/backup-records.js';
+import {
+  readDiagnostics,
+  readIsolation,
+  readSettings,
+  type AgentFacts,
+  type AgentTarget,
+  type NodeAttributes,
+} from './agent-facts.js';
+import type { Deadline } from './deadline.js';
+import type { Fact } from './fact.js';
+import { readTaskPorts } from './task-ports.js';
+import { untrusted } from './untrusted-json.js';
+
+export interface UnhealthyJob {
+  readonly namespace: string;
+  readonly id: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly volume?: AbsentVolume | undefined;
+  /** Of a job that runs only through its children. */
+  readonly launch?: 'periodic' | 'dispatch' | undefined;
+}
+
+/** A volume on a node that its job cannot use. */
+export type AbsentVolume = v.InferOutput<typeof VOLUME>;
+
+export interface LeaderAnswer {
+  /** Empty if the server that answered knows no leader. */
+  readonly address: string;
+  /** The clock of the agent at the address against this machine's, to within a second. */
+  readonly clock: ClockOffset | undefined;
+}
+
+export interface AppFacts {
+  readonly namespace: string;
+  readonly id: string;
+  /** Whether its user keeps a job file from `steppe deploy -output`. */
+  readonly hasJobFile: boolean;
+  readonly hasFaultyHelper: Fact<boolean>;
+}
+
+export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
+export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
+const APPS_AT_ONCE = 8;
+const PAGE_SIZE = 1_000;
+const PLUGINS_AT_ONCE = 4;
+/** No region has it, so only a rule for all namespaces allows it. */
+const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
+
+const { text } = untrusted;
+const LEADER = v.string('the response is not an address');
+const VOLUME = lenient.object({ ID: text, NodeID: text, NodeStatus: text });
+const JOB = lenient.object({
+  Namespace: text,
+  ID: text,
+  ParentID: text,
+  Status: text,
+  Reason: text,
+  Task: text,
+  Volume: v.optional(VOLUME),
+  AllocID: text,
+  ChildID: text,
+  DeploymentID: text,
+  Group: text,
+  Periodic: lenient.flag,
+  SubmitTime: untrusted.number,
+});
+const JOBS = v.array(JOB, 'the response is not a list');
+
+/** The health of a job. */
+export type HealthRow = v.InferOutput<typeof JOB>;
+
+export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[] =>
+  rows
+    // A parent has the health of its last run, and earlier runs no longer matter.
+    .filter((job) => job.ParentID === '' && job.Status !== 'healthy')
+    // A deployment names a task only if a check of it does not pass.
+    .filter((job) => job.Status !== 'deploying' || job.Task !== '')
+    .map((job) => ({
+      namespace: job.Namespace,
+      id: job.ID,
+      status: job.Status,
+      reason: job.Reason,
+      volume: job.Volume,
+      launch: job.Periodic ? 'periodic' : job.ChildID === '' ? undefined : 'dispatch',
+    }));
+
+/** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
+export class RegionReader {
+  protected readonly client: ApiClient;
+  protected readonly deadline: Deadline;
+  #tokenProblem: Promise<string | undefined> | undefined;
+
+  constructor(client: ApiClient, deadline: Deadline) {
+    this.client = client;
+    this.deadline = deadline;
+  }
+
+  leader(): Promise<Fact<LeaderAnswer>> {
+    return this.deadline.attempt(async (options) => {
+      const sentMs = Date.now();
+      const { header, body } = await this.client.download('/v1/status/leader', { stale: true }, options);
+      // The header has whole seconds.
+      const date = offsetOfReply(Date.parse(header('date') ?? '') + 500, sentMs, Date.now());
+      const address = decodeValue(LEADER, await json(body));
+      return { address, clock: date && { ...date, errorMs: date.errorMs + 500 } };
+    });
+  }
+
+  /** The servers that have not left. @param region - default: that of the server that answers */
+  servers(region: string): Promise<Fact<readonly AgentMember[]>> {
+    return this.read('node:read', async (options) => {
+      const { Members, ServerRegion } = await this.client.get('/v1/agent/members', { stale: true }, options);
+      return Members.filter(({ Tags, Status }) => Tags?.['region'] === (region || ServerRegion) && Status !== 'left');
+    });
+  }
+
+  /** The only list of voters that needs no leader. */
+  peers(): Promise<Fact<readonly RaftServer[]>> {
+    return this.read('the type management', async (options) => {
+      const { Servers } = await this.client.get('/v1/operator/raft/configuration', { stale: true }, options);
+      return Servers ?? [];
+    });
+  }
+
+  autopilot(): Promise<Fact<OperatorHealthReply>> {
+    return this.read('operator:read', async (options) => {
+      const report = await this.client.get('/v1/operator/autopilot/health', {}, options).catch(reportIn);
+      if (isAutopilotReport(report)) return report;
+      throw new Error('the response is not a health report');
+    });
+  }
+
+  nodes(): Promise<Fact<readonly NodeListStub[]>> {
+    return this.#fetchPages('node:read', (page, options) =>
+      this.client.page('/v1/nodes', { ...page, resources: true }, options),
+    );
+  }
+
+  async jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
+    const rows = await this.listHealth('failing,degraded,blocked,deploying');
+    return 'missing' in rows ? rows : { value: unhealthyIn(rows.value) };
+  }
+
+  domains(): Promise<DomainFacts | undefined> {
+    return collectDomainFacts(this.client, this.deadline);
+  }
+
+  /** Those that are not stopped. */
+  async apps(): Promise<Fact<readonly AppFacts[]>> {
+    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
+      this.client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
+    );
+    if ('missing' in jobs) return jobs;
+    // A job that was copied from an app has its helper too, whatever its type or ID.
+    const apps = jobs.value.filter((job) => !job.Stop && (hasAppMark(marksOf(job)) || namesBuildRules(marksOf(job))));
+    const value = await mapLimit(apps, APPS_AT_ONCE, async (app): Promise<AppFacts> => {
+      const key = { namespace: app.Namespace, id: app.ID };
+      const isFaulty = await this.read('read-job', async (options) => {
+        const job = await unlessMissing(this.client.get('/v1/job/{id}', { ...key, stale: true }, options));
+        return job !== undefined && hasFaultyHelper(job);
+      });
+      return { ...key, hasJobFile: !isAppService(marksOf(app)), hasFaultyHelper: isFaulty };
+    });
+    return { value };
+  }
+
+  async backups(): Promise<Fact<BackupRecords>> {
+    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
+      this.client.page('/v1/jobs', { ...page, ...RECORDS_QUERY }, options),
+    );
+    return 'missing' in jobs ? jobs : { value: recordsIn(jobs.value) };
+  }
+
+  /** A list of all namespaces silently omits those that the token may not see. */
+  async canSeeAllJobs(): Promise<Fact<unknown>> {
+    return this.read('list-jobs and read-job in namespace "*"', (options) =>
+      this.client
+        .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
+        .then(({ body }) => json(body)),
+    );
+  }
+
+  degradedCsiPlugins(): Promise<Fact<readonly CSIPlugin[]>> {
+    return this.read('plugin:read', async (options) => {
+      const degraded = (await this.client.get('/v1/plugins', { type: 'csi', stale: true }, options)).filter(
+        (each) => each.NodesHealthy < each.NodesExpected || each.ControllersHealthy < each.ControllersExpected,
+      );
+      const plugins = await mapLimit(degraded, PLUGINS_AT_ONCE, ({ ID: id }) =>
+        this.client.get('/v1/plugin/csi/{id}', { id, stale: true }, options).catch((error: unknown) => {
+          // Its last instance has stopped since it was listed.
+          if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
+          throw error;
+        }),
+      );
+      return plugins.filter((plugin) => plugin !== undefined);
+    });
+  }
+
+  csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
+    return this.#fetchPages('list-jobs', (page, options) =>
+      this.client.page('/v1/volumes?type=csi', { ...page, namespace: '*' }, options),
+    );
+  }
+
+  async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
+    const settings = await this.read('agent:read', (options) => readSettings(this.client, target, options));
+    if ('missing' in settings) return { settings, diagnostics: settings };
+    const { nodeId, publicAddresses } = settings.value;
+    // Second, so that its round trip, which limits the precision of the clock, has no handshake.
+    return {
+      settings,
+      diagnostics: await this.read('agent:read', (options) => readDiagnostics(this.client, target, options)),
+      ...(nodeId !== '' && {
+        attributes: await this.#attributes(nodeId),
+        isolation: await this.read('agent:read', (options) => readIsolation(this.client, target, options)),
+        ...(publicAddresses.length > 0 && {
+          taskPorts: await this.read('node:read', (options) => readTaskPorts(this.client, nodeId, options)),
+        }),
+      }),
+    };
+  }
+
+  protected listHealth(status: string): Promise<Fact<readonly HealthRow[]>> {
+    return this.#fetchPages('list-jobs and read-job', async (page, options) => {
+      const query = { ...page, namespace: '*', status };
+      const { header, body } = await this.client.download('/v1/jobs/health', query, options);
+      return { value: decodeValue(JOBS, await json(body)), nextToken: header('x-nomad-nexttoken') ?? '' };
+    });
+  }
+
+  #attributes(id: string): Promise<Fact<NodeAttributes>> {
+    return this.read('node:read', async (options) => {
+      const { Attributes } = await this.client.get('/v1/node/{id}', { id, stale: true }, options);
+      return Attributes ?? {};
+    });
+  }
+
+  async #fetchPages<T>(
+    permission: string,
+    read: (
+      page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },
+      options: RequestOptions,
+    ) => Promise<Page<readonly T[] | null>>,
+  ): Promise<Fact<readonly T[]>> {
+    const items: T[] = [];
+    let next: string | undefined;
+    do {
+      const query = { stale: true, per_page: PAGE_SIZE, next_token: next };
+      const page = await this.read(permission, (options) => read(query, options));
+      if ('missing' in page) return page;
+      for (const item of page.value.value ?? []) items.push(item);
+      next = page.value.nextToken;
+    } while (next !== undefined && next !== '');
+    return { value: items };
+  }
+
+  protected read<T>(permission: string, read: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
+    return this.deadline.attempt((options) =>
+      read(options).catch(async (error: unknown) => {
+        if (!(error instanceof UnexpectedResponse)) throw error;
+        if (error.status === 404 && !/node/i.test(error.body)) throw new Error(NOT_SUPPORTED);
+        if (error.status !== 403) throw error;
+        this.#tokenProblem ??= this.#checkToken();
+        throw new Error((await this.#tokenProblem) ?? `the token lacks ${permission}`);
+      }),
+    );
+  }
+
+  /** `undefined` if the token is valid. */
+  async #checkToken(): Promise<string | undefined> {
+    if (!this.client.hasToken) return NO_TOKEN;
+    const isValid = await this.deadline.attempt((options) =>
+      this.client.get('/v1/acl/token/self', { stale: true }, options).then(
+        () => true,
+        (error: unknown) => !(error instanceof UnexpectedResponse && [403, 404].includes(error.status)),
+      ),
+    );
+    if ('missing' in isValid || isValid.value) return undefined;
+    return 'the token is unknown or has expired: set NOMAD_TOKEN to the secret ID of a valid token';
+  }
+}
+
+const isAutopilotReport = (value: unknown): value is OperatorHealthReply =>
+  isObject(value) && Array.isArray(value['Servers']);
