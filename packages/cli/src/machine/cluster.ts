@@ -23,7 +23,7 @@ import { script } from './scripts.js';
 const MAX_REPLY_BYTES = 65_536;
 const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string() }) }) });
 
-/** Whether a machine trusts a CA in this file. */
+/** Whether a machine's agents trust one of the CAs in a file. */
 export function sharesCa({ ca }: MachineFacts, file = ''): boolean {
   const trusted = onlyCertificates(ca);
   return file !== '' && certificatesIn(readFileSync(file, 'utf8')).some((each) => trusted.includes(String(each)));
@@ -34,7 +34,7 @@ async function listLiveServers(client: ApiClient): Promise<Parameters<typeof ser
   return Members.filter(({ Status, Tags }) => Status === 'alive' && Tags?.['region'] === ServerRegion);
 }
 
-/** What a new machine must fit. Whatever the token may not read is left out. */
+/** Reads what a new machine is checked against. Lists that the token may not read are left empty. */
 export async function readRegion(client: ApiClient): Promise<Region & { readonly servers: readonly Server[] }> {
   const members = await listLiveServers(client).catch(() => []);
   const nodes = await client.get('/v1/nodes').catch(() => []);
@@ -51,24 +51,24 @@ export async function readRegion(client: ApiClient): Promise<Region & { readonly
   };
 }
 
-/** The live servers of the region whose version is not that of this program. */
+/** Lists the live servers of the region that run another version than this program. */
 export async function listOtherVersions(client: ApiClient): Promise<readonly { name: string; version: string }[]> {
   return (await listLiveServers(client))
     .map(({ Name, Tags }) => ({ name: Name, version: steppeVersionIn(Tags?.['build']) ?? '' }))
     .filter(({ version }) => version !== BUILD.steppeVersion);
 }
 
-/** The version of Node.js on a node, or else on the connected agent, if the token may read it. */
+/** Finds the version of Node.js on a node, or else on the connected agent, if the token may read it. */
 export async function findNodeVersion(client: ApiClient): Promise<string | undefined> {
   const nodes = await client.get('/v1/nodes').catch(() => []);
   const ready = nodes.filter(({ Status }) => Status === 'ready');
-  const [ofNode] = ready.flatMap(({ Drivers }) => Drivers?.['node']?.Attributes?.['driver.node.version'] ?? []);
-  if (ofNode !== undefined) return ofNode;
+  const [nodeVersion] = ready.flatMap(({ Drivers }) => Drivers?.['node']?.Attributes?.['driver.node.version'] ?? []);
+  if (nodeVersion !== undefined) return nodeVersion;
   const agent = tryDecodeValue(AGENT, await client.get('/v1/agent/self').catch(() => undefined));
   return /^node v([\d.]+)$/.exec(agent?.stats.runtime.version ?? '')?.[1];
 }
 
-/** Says nothing if the nodes cannot be read. */
+/** Warns if a node has no sandbox. There is no warning if the nodes cannot be read. */
 export async function warnOfMissingSandbox(client: ApiClient, name: string, io: CliIo): Promise<void> {
   const nodes = await client.get('/v1/nodes').catch(() => []);
   const node = nodes.find(({ Name, Status }) => Name === name && Status === 'ready');
@@ -95,19 +95,19 @@ export async function connectTo({ shell, address: sshAddress }: Machine, io: Cli
     await httpRequest(request, { clock: new SystemClock(), timeoutMs: 10_000, maxBytes: MAX_REPLY_BYTES });
     return host;
   };
-  // A name outlasts an address, so it comes first.
+  // A host name is preferred, because it stays valid when the address changes.
   const named = (await shell.findHost()).name ?? address;
   const attempts = [...new Set([named, outerAddress || address, address])].map((host) =>
     tryHost(host).catch(() => undefined),
   );
   let reached: string | undefined;
   for (const attempt of attempts) reached ??= await attempt;
-  // A server on a private card does not listen where ssh has reached it.
-  const isOnOtherCard = !isWildcard(bind) && bind !== sshAddress && isPrivateAddress(address);
-  const url = urlOf(reached ?? (isOnOtherCard ? address : named));
+  // A server that is bound to a private interface does not listen on the address that ssh has reached.
+  const isOnOtherInterface = !isWildcard(bind) && bind !== sshAddress && isPrivateAddress(address);
+  const url = urlOf(reached ?? (isOnOtherInterface ? address : named));
   saveConnection({ address: url, servers: [], ca, tlsServerName, token }, io);
   if (reached === undefined)
     warnTo(io)(
-      `This workstation cannot reach ${url}. ${isOnOtherCard ? 'Connect it to that network' : 'Open that port in the firewall'}, or correct "address" in the saved connection. The server has the address ${address}.`,
+      `This workstation cannot reach ${url}. ${isOnOtherInterface ? 'Connect it to that network' : 'Open that port in the firewall'}, or correct "address" in the saved connection. The server has the address ${address}.`,
     );
 }

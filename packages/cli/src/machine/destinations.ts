@@ -8,18 +8,24 @@ import { addressesOf, type RegionMachine } from './inventory.js';
 import type { SSH_FLAGS } from './machines.js';
 import { sshArguments } from './remote-shell.js';
 
+/** The number of `ssh -G` processes that run at once. */
+export const PARALLEL_LOOKUPS = 8;
+
 export interface Workstation {
   readonly flags: FlagValues<typeof SSH_FLAGS>;
   readonly io: CliIo;
 }
 
-/** What this workstation passes to `ssh`, and the user, host and port that its configuration makes of that. */
+/** An SSH destination as the user gives it, and the `user@host:port` to which the SSH configuration resolves it. */
 export interface Destination {
   readonly given: string;
   readonly login: string;
 }
 
-/** Connects to nothing. @throws UsageError unless the text is a destination */
+/**
+ * Resolves a destination with `ssh -G`, which opens no connection.
+ * @throws UsageError if the text is not a destination
+ */
 export async function resolveDestination(given: string, { flags, io }: Workstation): Promise<Destination> {
   const args = ['-G', ...sshArguments(given, flags['ssh-option'] ?? [])];
   const result = await captureProgram('ssh', args, { env: io.environment, timeoutMs: 30_000 }).catch(() => undefined);
@@ -31,9 +37,9 @@ export async function resolveDestination(given: string, { flags, io }: Workstati
   return { given, login: isSshDestination(login) ? login : given };
 }
 
-/** The destinations in the saved connection, which this workstation has used. */
+/** Resolves the destinations that this workstation has used, which the saved connection lists. */
 export const readOwnDestinations = (workstation: Workstation): Promise<readonly Destination[]> =>
-  mapLimit(readMachines(workstation.io.environment).filter(isSshDestination), 8, (given) =>
+  mapLimit(readMachines(workstation.io.environment).filter(isSshDestination), PARALLEL_LOOKUPS, (given) =>
     resolveDestination(given, workstation),
   );
 
@@ -41,13 +47,16 @@ const endpointOf = (login: string): string => login.slice(login.lastIndexOf('@')
 
 export const hostOf = (login: string): string => unbracketHost(endpointOf(login).replace(/:\d+$/, ''));
 
-/** Each person may log in as another user. */
+/** Whether a destination points to a machine. The user name is ignored, because each operator may have their own. */
 export const leadsTo = ({ login }: Destination, machine: RegionMachine): boolean =>
   machine.record?.Login
     ? endpointOf(machine.record.Login) === endpointOf(login)
     : addressesOf(machine).includes(hostOf(login));
 
-/** A stored destination may be an alias that this workstation lacks, or has for another host. */
+/**
+ * Chooses the SSH destination of a machine. This workstation's own destinations are preferred, because the one in the
+ * region's record may be an alias that is unknown here, or that means another host.
+ */
 export async function chooseDestination(
   machine: RegionMachine,
   own: readonly Destination[],
@@ -60,5 +69,5 @@ export async function chooseDestination(
   return [login, stored].find(isSshDestination);
 }
 
-/** Without the advice for new machines. `ssh` has printed the cause itself. */
+/** Returns the first line of the error, without the advice for new machines. `ssh` has already printed the cause. */
 export const describeLoginFailure = (error: unknown): string => errorMessage(error).split('\n')[0] ?? '';

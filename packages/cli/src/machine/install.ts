@@ -7,17 +7,17 @@ import { stat } from 'node:fs/promises';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { Machine, Step } from './machines.js';
-import { readNativeVersions, withSameNode, type Part, type Release } from './own-release.js';
+import { readNativeVersions, findVersionWithSameNode, type Part, type Release } from './own-release.js';
 import { PATHS, readScript, script } from './scripts.js';
 
-/** The first updates of a small machine take minutes. */
+/** The time to wait for apt's locks. The first automatic updates of a small machine hold them for minutes. */
 const APT_WAIT_SECONDS = 900;
 
 interface Installation {
   readonly packages: readonly string[];
-  /** `undefined` if the machine keeps its programs. */
+  /** The release to install, or `undefined` if the machine keeps its version. */
   readonly release: Release | undefined;
-  /** Filled before the steps run, so that a failed download changes nothing. */
+  /** The caller fills this list before the steps run, so that a failed download changes nothing. */
   readonly parts: readonly Part[];
 }
 
@@ -46,14 +46,14 @@ export function installationSteps(
   ];
 }
 
-/** Only backups need restic, so a machine that cannot get it is set up all the same. */
+/** Installs restic if possible. Only backups need it, so a failure does not stop the setup. */
 export function resticStep(machine: Machine, io: CliIo): Step | false {
   const { lacks } = machine.facts;
   const run = (): Promise<void> => change(machine, 'install restic', ['try_package', APT_WAIT_SECONDS, 'restic'], io);
   return lacks.has('restic') && !lacks.has('debian') && { text: 'install restic with apt-get, for backups', run };
 }
 
-/** Makes a version that of the machine's commands, and removes those before the previous one. */
+/** Points the machine's commands to a version, and removes unused versions except for the previous one. */
 export function activationStep(machine: Machine, name: string, io: CliIo): Step {
   const { lacks, versions } = machine.facts;
   const commands = `steppe, steppe-worker${lacks.has('node') ? ', node, npm, npx' : ''}`;
@@ -68,17 +68,17 @@ interface SteppeCall {
   readonly name: string;
   readonly args: readonly string[];
   readonly input?: string;
-  /** The file for `-restore`. */
+  /** The backup to pass to `-restore`. */
   readonly restoring?: { readonly file: string; readonly passphrase: string } | undefined;
 }
 
-/** Runs a command of an installed version. */
+/** Runs a `steppe` command on the machine, with an installed version. */
 export async function runSteppe(
   machine: Machine,
   { name, args, input = '', restoring }: SteppeCall,
   io: CliIo,
 ): Promise<void> {
-  // That command does not know of the programs that were installed for it.
+  // The remote command reports that nothing was changed, because it does not know that Steppe was just installed.
   const reword = (line: string): string =>
     line.replace(
       'Nothing was changed, because',
@@ -99,7 +99,7 @@ async function installRelease(machine: Machine, release: Release, parts: readonl
   await change(
     machine,
     'prepare a directory',
-    ['stage', staged, withSameNode(release, machine.facts.versions) ?? ''],
+    ['stage', staged, findVersionWithSameNode(release, machine.facts.versions) ?? ''],
     io,
   );
   for (const part of parts) await sendPart(machine, staged, part, io);

@@ -7,20 +7,22 @@ import { unbracketHost } from '@steppe/values/internal';
 import { connectionOf, createCommandClient } from '../shared/command.js';
 import type { MachineFacts } from './machine-facts.js';
 
+const PARALLEL_REQUESTS = 8;
+
 interface Agent {
   readonly id: string;
   readonly name: string;
   readonly state: 'ready' | 'initializing' | 'draining' | 'ineligible' | 'down' | 'left' | 'evicted';
-  /** These are empty if the region has forgotten the agent. */
+  /** The version and the addresses are empty if the region no longer lists the agent. */
   readonly version: string;
   readonly address: string;
   readonly outerAddress: string;
 }
 
 export interface Server extends Agent {
-  /** Its name in gossip; empty if it is not listed there. */
+  /** The server's name in gossip, or an empty string if gossip does not list it. */
   readonly member: string;
-  /** Whether the quorum counts it. */
+  /** Whether the server counts towards the quorum. */
   readonly isVoter: boolean;
 }
 
@@ -29,7 +31,7 @@ export interface RegionMachine {
   readonly name: string;
   readonly server: Server | undefined;
   readonly client: Agent | undefined;
-  /** Absent for a machine that was set up by hand, or before the region kept such records. */
+  /** The record is absent if the machine was set up by hand, or before the region kept such records. */
   readonly record: MachineRecord | undefined;
 }
 
@@ -42,11 +44,11 @@ export const addressesOf = (machine: RegionMachine): readonly string[] =>
 export const isGone = ({ state }: Agent): boolean => state === 'left' || state === 'evicted';
 export const isUp = (agent: Agent): boolean => agent.state !== 'down' && !isGone(agent);
 
-/** Names and addresses return with a reinstallation, so only an ID tells what a login has reached. */
+/** Compares agent IDs, because a reinstalled machine has the same name and addresses as its predecessor. */
 export const isSameMachine = ({ server, client }: RegionMachine, { serverId, nodeId }: MachineFacts): boolean =>
   server?.id === serverId || client?.id === nodeId;
 
-/** The machines of the region, with servers first. */
+/** Lists the machines of the region, with servers first. */
 export async function readInventory(source: Parameters<typeof connectionOf>[0]): Promise<readonly RegionMachine[]> {
   const client = createCommandClient(source);
   const [servers, nodes, records] = await Promise.all([
@@ -64,10 +66,10 @@ function groupAgents(
   nodes: readonly Agent[],
   records: readonly MachineRecord[],
 ): readonly RegionMachine[] {
-  const free = new Map(nodes.map((node) => [node.id, node]));
+  const unassigned = new Map(nodes.map((node) => [node.id, node]));
   const take = (id = ''): Agent | undefined => {
-    const node = free.get(id);
-    free.delete(id);
+    const node = unassigned.get(id);
+    unassigned.delete(id);
     return node;
   };
   const recorded = records.flatMap((record): RegionMachine[] => {
@@ -75,8 +77,8 @@ function groupAgents(
     const [known, node] = [servers.find(({ id }) => id === ServerID), take(NodeID)];
     if (Removed && known === undefined && node === undefined) return [];
     // Garbage collection removes a node that is down, although it may return.
-    const client = node ?? (NodeID === '' ? undefined : forgotten(NodeID, name, Evicted ? 'evicted' : 'down'));
-    const left = ServerID === '' ? undefined : { ...forgotten(ServerID, name, 'left'), member: '', isVoter: false };
+    const client = node ?? (NodeID === '' ? undefined : unlistedAgent(NodeID, name, Evicted ? 'evicted' : 'down'));
+    const left = ServerID === '' ? undefined : { ...unlistedAgent(ServerID, name, 'left'), member: '', isVoter: false };
     return [{ name: (known ?? node)?.name ?? name, server: known ?? left, client, record }];
   });
   const others = servers
@@ -85,21 +87,24 @@ function groupAgents(
   const paired = [...recorded, ...others].map((machine) => {
     const { server, client } = machine;
     if (server === undefined || client !== undefined) return machine;
-    const beside = [...free.values()].filter((node) => isBeside(node, server));
-    return { ...machine, client: take((beside.find(isUp) ?? beside[0])?.id) };
+    const colocated = [...unassigned.values()].filter((node) => isOnSameMachine(node, server));
+    return { ...machine, client: take((colocated.find(isUp) ?? colocated[0])?.id) };
   });
   return [
     ...paired,
-    ...[...free.values()].map((client) => ({ name: client.name, server: undefined, client, record: undefined })),
+    ...[...unassigned.values()].map((client) => ({ name: client.name, server: undefined, client, record: undefined })),
   ];
 }
 
-/** An address alone proves little: a new machine may have that of a lost one, and many agents share loopback. */
-const isBeside = (node: Agent, server: Server): boolean =>
+/**
+ * Whether a node runs on a server's machine. An equal address is not enough, because a new machine may have the address
+ * of a lost one, and many agents share the loopback address.
+ */
+const isOnSameMachine = (node: Agent, server: Server): boolean =>
   node.address === server.address &&
   (node.name === server.name || (isUp(node) && isUp(server) && !/^(?:127\.|::1$)/.test(node.address)));
 
-const forgotten = (id: string, name: string, state: Agent['state']): Agent => ({
+const unlistedAgent = (id: string, name: string, state: Agent['state']): Agent => ({
   id,
   name,
   state,
@@ -119,7 +124,7 @@ async function readServers(client: ApiClient, given: string): Promise<readonly S
   const members = Members.filter(({ Tags }) => Tags?.['region'] === region);
   const peers = needQuorum(members) ? (storage?.Servers ?? []) : [];
   const nameOf = (member: string): string => member.replace(`.${region}`, '');
-  const ofMember = ({ Name, Addr, Status, Tags }: AgentMember): Server => ({
+  const serverFromMember = ({ Name, Addr, Status, Tags }: AgentMember): Server => ({
     id: Tags?.['id'] ?? '',
     name: nameOf(Name),
     state: Status === 'alive' ? 'ready' : Status === 'failed' ? 'down' : 'left',
@@ -130,19 +135,19 @@ async function readServers(client: ApiClient, given: string): Promise<readonly S
     isVoter: peers.some(({ ID, Voter }) => Voter && ID === Tags?.['id']),
   });
   // Gossip forgets a failed server after some days, but the quorum still counts it.
-  const ofPeer = ({ ID, Node, Address, Voter }: RaftServer): Server => ({
-    ...forgotten(ID, nameOf(Node), 'down'),
+  const serverFromPeer = ({ ID, Node, Address, Voter }: RaftServer): Server => ({
+    ...unlistedAgent(ID, nameOf(Node), 'down'),
     address: unbracketHost(Address.replace(/:\d+$/, '')),
     member: '',
     isVoter: Voter,
   });
   // Gossip lists a server for a day after it has left.
-  const listed = members.map(ofMember).filter(({ state, isVoter }) => state !== 'left' || isVoter);
-  return [...listed, ...peers.filter(({ ID }) => !listed.some(({ id }) => id === ID)).map(ofPeer)];
+  const listed = members.map(serverFromMember).filter(({ state, isVoter }) => state !== 'left' || isVoter);
+  return [...listed, ...peers.filter(({ ID }) => !listed.some(({ id }) => id === ID)).map(serverFromPeer)];
 }
 
 async function readNodes(client: ApiClient): Promise<readonly Agent[]> {
-  return mapLimit(await client.get('/v1/nodes'), 8, async (stub) => {
+  return mapLimit(await client.get('/v1/nodes'), PARALLEL_REQUESTS, async (stub) => {
     const node = await unlessMissing(client.get('/v1/node/{id}', { id: stub.ID }));
     return {
       id: stub.ID,
@@ -157,7 +162,7 @@ async function readNodes(client: ApiClient): Promise<readonly Agent[]> {
 
 function stateOf(node: NodeListStub): Agent['state'] {
   const { Status, Drain, SchedulingEligibility, Unheard } = node;
-  // After a restore, a lost node is ready for some minutes.
+  // After a restore, a lost node keeps the status "ready" for some minutes. `Unheard` marks such a node.
   if (Status === 'down' || Status === 'disconnected' || Unheard === true) return hasLeft(node) ? 'left' : 'down';
   if (Drain) return 'draining';
   return SchedulingEligibility === 'ineligible' ? 'ineligible' : Status;

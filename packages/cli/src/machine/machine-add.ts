@@ -16,7 +16,14 @@ import { withClusterBackup, type FetchedBackup } from '../backups/fetch-cluster.
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
-import { chooseForFounder, chooseForJoiner, findDialed, roleOfJoiner, type Choice, type Server } from './addresses.js';
+import {
+  chooseForFirstServer,
+  chooseForJoiningMachine,
+  resolveSshHost,
+  joiningRoleOf,
+  type AddressChoice,
+  type Server,
+} from './addresses.js';
 import {
   connectTo,
   findNodeVersion,
@@ -39,9 +46,17 @@ import {
   type Part,
   type Release,
 } from './own-release.js';
-import { findLackOfRoom, missingPackages, platformOf } from './requirements.js';
-import { chooseRoles, placeOf, refuseFlags, ROLE_FLAGS, setupArguments, type RoleFlags, type Roles } from './roles.js';
-import { trialsOf } from './trials.js';
+import { findDiskProblems, missingPackages, platformOf } from './requirements.js';
+import {
+  chooseRoles,
+  networkFlagsOf,
+  refuseFlags,
+  ROLE_FLAGS,
+  setupArguments,
+  type RoleFlags,
+  type Roles,
+} from './roles.js';
+import { createProbe } from './connectivity-probe.js';
 import { planTunnel } from './tunnel.js';
 
 const FLAGS = {
@@ -62,19 +77,19 @@ type Flags = FlagValues<typeof FLAGS>;
 type Restoring = FetchedBackup & { readonly replaces: boolean };
 
 interface Addition {
-  /** The facts of a copy have none of the agents that it has inherited. */
+  /** If the machine is a clone of another one, its facts omit the agents that it has inherited. */
   readonly machine: Machine;
   readonly roles: Roles;
   readonly flags: RoleFlags;
   readonly via?: Endpoint | undefined;
   readonly client: ApiClient;
-  /** Whether the client reaches the cluster only through the machine. */
+  /** Whether `client` reaches the cluster only through an SSH tunnel over the machine. */
   readonly isTunneled: boolean;
   readonly restoring: Restoring | undefined;
   readonly io: CliIo;
 }
 
-/** As with `init -client`. */
+/** A client on a server's machine listens this far above the server's HTTP port, as with `init -client`. */
 const CLIENT_PORT_OFFSET = 10;
 const MAX_SKEW_MS = 30_000;
 
@@ -93,8 +108,8 @@ export const machineAdd = defineCommand({
     }
     // The backup is read here, so that the machine needs neither restic nor the credentials of the repository.
     return withClusterBackup(flags.restore, { flags, io }, (fetched) => {
-      const founding = { single: fetched.backup.keys.SingleServer, ...flags, 'new-cluster': true };
-      return addMachine(destination, founding, io, { ...fetched, replaces: flags.replace === true });
+      const firstServerFlags = { single: fetched.backup.keys.SingleServer, ...flags, 'new-cluster': true };
+      return addMachine(destination, firstServerFlags, io, { ...fetched, replaces: flags.replace === true });
     });
   },
 });
@@ -115,7 +130,7 @@ async function planAddition(
   { io, toCluster, restoring }: Pick<Addition, 'io' | 'restoring'> & { readonly toCluster: CliIo },
 ): Promise<Plan> {
   const isCopy = flags['new-machine'] === true && hasAgents(found);
-  // The ports of a copy are held by the agents that `join` stops.
+  // On a clone, the inherited agents hold the ports. `join` stops those agents, so the ports count as free.
   const machine = isCopy
     ? { ...found, facts: { ...found.facts, server: undefined, client: undefined, usedPorts: [] } }
     : found;
@@ -125,27 +140,27 @@ async function planAddition(
   const relation = sharesCa(facts, connectionOf(source).caCert) ? 'same' : 'other';
   const roles = chooseRoles(flags, facts, isConnected ? relation : 'none');
   const client = createCommandClient({ flags: {}, io: toCluster });
-  const asked = { machine, roles, flags, client, isTunneled: toCluster !== io, restoring, io };
+  const requested = { machine, roles, flags, client, isTunneled: toCluster !== io, restoring, io };
   const etcd = roles.isServer && facts.server === undefined && flags.single !== true;
   const packages = missingPackages(destination, facts, {
     etcd,
     tasks: roles.isClient,
     firewall: flags['close-ports'] === true,
   });
-  if (!roles.isFirst) await checkCluster(asked);
+  if (!roles.isFirst) await checkCluster(requested);
   const region = roles.isFirst ? undefined : await readRegion(client);
   refuseIfAny([
-    ...(hasAgents(found) ? [] : findLackOfRoom(destination, facts)),
-    // `join` finds out whether it is a copy, or the machine that has the name.
+    ...(hasAgents(found) ? [] : findDiskProblems(destination, facts)),
+    // A clone has the name of its original, so `join` decides whether that name is really taken.
     ...findObstacles(facts, roles, flags, isCopy ? undefined : region),
   ]);
   if (roles.isFirst && Math.abs(facts.aheadMs) > MAX_SKEW_MS)
     warnTo(io)(
       `The clocks of ${destination} and of this workstation differ by ${Math.round(Math.abs(facts.aheadMs) / 1_000)} seconds. Certificates need the right time: \`timedatectl set-ntp true\` synchronizes it.`,
     );
-  const { warning, ...choice } = await chooseAddresses(asked, region?.servers ?? []);
-  const addition = { ...asked, ...choice };
-  const release = await chooseRelease({ ...asked, machine: found }, flags['node-version']);
+  const { warning, ...choice } = await chooseAddresses(requested, region?.servers ?? []);
+  const addition = { ...requested, ...choice };
+  const release = await chooseRelease({ ...requested, machine: found }, flags['node-version']);
   if (warning !== undefined) warnTo(io)(warning);
   const name = release?.name ?? facts.current;
   const parts: Part[] = [];
@@ -153,7 +168,7 @@ async function planAddition(
     ...installationSteps(machine, { packages, release, parts }, io),
     resticStep(machine, io),
     activationStep(machine, name, io),
-    ...(roles.isFirst ? foundingSteps : joiningSteps)(addition, name),
+    ...(roles.isFirst ? firstServerSteps : joiningSteps)(addition, name),
   ]);
   return {
     text: plan.text,
@@ -161,7 +176,7 @@ async function planAddition(
       if (release !== undefined) parts.push(...(await fetchParts(release, facts.versions, io)));
       await plan.apply();
       const after = await readFacts(machine.shell);
-      if (asked.isTunneled) rememberDestination({ ...machine, facts: after }, io);
+      if (requested.isTunneled) rememberDestination({ ...machine, facts: after }, io);
       await recordMachine({ ...machine, facts: after }, { flags, io: toCluster });
       // The connection to a new cluster has only just been saved.
       if (after.client !== undefined)
@@ -182,27 +197,33 @@ async function checkCluster({ client, io }: Addition): Promise<void> {
     warnTo(io)(`The server ${other.name} runs version ${other.version}, and this program is ${BUILD.steppeVersion}.`);
 }
 
-/** An agent that exists keeps its addresses, unless the flags name others. */
+/** Chooses the address flags. An existing agent keeps its addresses, unless the user passes others. */
 async function chooseAddresses(
   { machine, roles, flags, client }: Addition,
   servers: readonly Server[],
-): Promise<Choice> {
+): Promise<AddressChoice> {
   const { shell, facts, address: sshAddress } = machine;
   if (roles.isFirst && hasAgents(machine)) return { flags };
-  const dialed = await findDialed(machine);
-  const situation = { flags, sshAddress, dialed, addresses: facts.addresses, trials: trialsOf(shell, client) };
-  if (roles.isFirst) return chooseForFounder(situation);
-  return chooseForJoiner(situation, servers, roleOfJoiner(roles.isServer, facts));
+  const resolvedAddresses = await resolveSshHost(machine);
+  const context = {
+    flags,
+    sshAddress,
+    resolvedAddresses,
+    addresses: facts.addresses,
+    probe: createProbe(shell, client),
+  };
+  if (roles.isFirst) return chooseForFirstServer(context);
+  return chooseForJoiningMachine(context, servers, joiningRoleOf(roles.isServer, facts));
 }
 
-/** `undefined` for a machine with agents, which only an upgrade may restart with other programs. */
+/** Chooses the release to install. A machine with agents gets none, because only an upgrade may change its version. */
 async function chooseRelease({ machine, roles, client, io }: Addition, wanted?: string): Promise<Release | undefined> {
   const { facts, destination } = machine;
   if (!hasAgents(machine)) {
-    // Compiled modules fit only one version, so all nodes should have the same.
-    const usual = roles.isFirst ? undefined : await findNodeVersion(client);
+    // Native modules fit only one version of Node.js, so all nodes should have the same one.
+    const regionVersion = roles.isFirst ? undefined : await findNodeVersion(client);
     const platform = platformOf(facts);
-    return releaseOf(await packSteppe(), await chooseNode(wanted ?? usual, [platform], io), platform);
+    return releaseOf(await packSteppe(), await chooseNode(wanted ?? regionVersion, [platform], io), platform);
   }
   const upgrade = `\`steppe machine upgrade ${destination}\``;
   if (facts.current === '')
@@ -218,7 +239,7 @@ function describeRoles({ isFirst, isServer, isClient }: Roles): string {
     .join(' and ');
 }
 
-/** What `init` or `join` does with these flags. */
+/** Describes what `init` or `join` will do with these flags. */
 function describeSetup(action: string, roles: Roles, { machine: { facts }, flags, restoring }: Addition): string {
   const units = [
     roles.isServer && !facts.server && 'steppe',
@@ -241,7 +262,7 @@ function describeSetup(action: string, roles: Roles, { machine: { facts }, flags
     .join('\n    - ');
 }
 
-function foundingSteps(addition: Addition, name: string): readonly (Step | false)[] {
+function firstServerSteps(addition: Addition, name: string): readonly (Step | false)[] {
   const { machine, roles, flags, isTunneled, restoring, io } = addition;
   const replace = restoring?.replaces === true ? ['-replace'] : [];
   const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`, ...replace];
@@ -250,12 +271,12 @@ function foundingSteps(addition: Addition, name: string): readonly (Step | false
       ? 'found a new cluster'
       : `restore the cluster as it was at ${new Date(restoring.backup.createdMs).toISOString()}`;
   const saved = savedConnection(io.environment);
-  // The connection to a lost cluster has its CA too.
+  // After a restore, the saved connection has the right CA but points to the lost cluster, so it must be replaced.
   const isSaved = restoring === undefined && sharesCa(machine.facts, saved?.caCert) && saved?.token !== '';
-  const mayOpenWay = isTunneled && (flags['outer-address'] ?? flags.bind) !== undefined;
+  const mayBecomeReachable = isTunneled && (flags['outer-address'] ?? flags.bind) !== undefined;
   return [
     { text: describeSetup(action, roles, addition), run: () => runSteppe(machine, { name, args, restoring }, io) },
-    (!isSaved || mayOpenWay) && {
+    (!isSaved || mayBecomeReachable) && {
       text: 'save the connection on this workstation, with the management token',
       run: () => connectTo(machine, io),
     },
@@ -274,15 +295,15 @@ async function join(addition: Addition, name: string): Promise<void> {
   if (!roles.isClient) return;
   const { server, client } =
     flags['new-machine'] === true && !roles.isServer ? machine.facts : await readFacts(machine.shell);
-  const beside = server && {
+  const colocatedFlags = server && {
     name: client?.name ?? server.name,
     'http-port': client?.httpPort ?? server.httpPort + CLIENT_PORT_OFFSET,
     'new-machine': false,
   };
-  // A further agent is reached as the first one is, and is no more open.
-  const inherited = client === undefined && server !== undefined ? placeOf(server) : {};
+  // A client that is added to a server's machine gets that server's addresses and its -close-ports setting.
+  const inherited = client === undefined && server !== undefined ? networkFlagsOf(server) : {};
   const pool = client && { 'node-pool': client.nodePool };
-  await joinAs('client', name, { ...addition, flags: { ...inherited, ...pool, ...flags, ...beside } });
+  await joinAs('client', name, { ...addition, flags: { ...inherited, ...pool, ...flags, ...colocatedFlags } });
 }
 
 async function joinAs(
@@ -304,7 +325,7 @@ async function joinAs(
     ];
     await runSteppe(machine, { name, args, input: token.Token }, io);
   } finally {
-    // It expires soon anyway.
+    // A failure is ignored, because the token expires soon anyway.
     await client.delete('/v1/join-token/{id}', { id: token.ID }).catch(() => undefined);
   }
 }

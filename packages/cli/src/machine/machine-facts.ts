@@ -8,53 +8,56 @@ import { script } from './scripts.js';
 type Settings = v.InferOutput<typeof SETTINGS>;
 
 export interface MachineFacts {
-  /** Such as `Debian GNU/Linux 12 (bookworm)`. */
+  /** The name of the operating system, such as `Debian GNU/Linux 12 (bookworm)`. */
   readonly system: string;
-  /** Of the release of Debian or Ubuntu, such as `jammy`. */
+  /** The codename of the Debian or Ubuntu release, such as `jammy`. */
   readonly codename: string;
   readonly hostName: string;
-  /** As `uname -sm` prints it. */
+  /** The output of `uname -sm`. */
   readonly kernel: string;
-  /** Empty with another C library. */
+  /** The version of glibc, or an empty string if the machine has another C library. */
   readonly glibc: string;
-  /** The names of the checks in the script that have failed. */
+  /** The names of the requirements that `inspect.sh` has not found. */
   readonly lacks: ReadonlySet<string>;
-  /** The room for programs; `NaN` if unknown. */
+  /** The free disk space for Steppe's programs, or `NaN` if it is unknown. */
   readonly freeBytes: number;
-  /** How far its clock is ahead of this workstation's. */
+  /** How far the machine's clock is ahead of this workstation's. */
   readonly aheadMs: number;
-  /** The version of etcd that it has, and without any, the one that apt offers. Both may be empty. */
+  /** The installed version of etcd, and the version that apt offers if none is installed. Both may be empty. */
   readonly etcd: string;
   readonly offeredEtcd: string;
   readonly addresses: readonly { readonly device: string; readonly address: string }[];
-  /** The TCP ports that programs hold on all addresses. */
+  /** The TCP ports on which a program listens on all addresses. */
   readonly usedPorts: readonly number[];
   /** Packages whose installation was interrupted. */
   readonly pendingPackages: readonly string[];
-  /** The names of the directories of versions, and that of the one in use, which may be empty. */
+  /** The directories of the installed versions, and the active one, which may be empty. */
   readonly versions: readonly string[];
   readonly current: string;
-  /** The version of Node.js in the units; empty without any. */
+  /** The version of Node.js that the systemd units use, or an empty string if there are no units. */
   readonly node: string;
   readonly server: Settings | undefined;
   readonly client: Settings | undefined;
-  /** Empty if absent. Unlike names and addresses, these do not repeat after a new installation. */
+  /** The IDs of the agents, or empty strings. Unlike names and addresses, they change with a new installation. */
   readonly serverId: string;
   readonly nodeId: string;
-  /** The CAs that its agents trust, in PEM. */
+  /** The CAs that the machine's agents trust, in PEM. */
   readonly ca: string;
 }
 
 const FIRST_BOOT_SECONDS = 600;
 const RECORD = v.object({ settings: SETTINGS });
 
-/** Where `init` and `join` keep their files when root runs them. */
+/** Returns a path at which `init` and `join` keep their files when root runs them. */
 export function systemPath(role: Layout['role'], name: Exclude<keyof Layout, 'isSystem' | 'role'>): string {
-  // The workstation may have Windows.
+  // On a Windows workstation, the path would have backslashes.
   return layoutOf(role, undefined, { uid: 0, environment: {} })[name].replaceAll('\\', '/');
 }
 
-/** Waits for cloud-init on a machine without agents. @returns the machine as it is then */
+/**
+ * Waits for cloud-init on a machine without agents.
+ * @returns the machine, with its facts read again
+ */
 export async function afterFirstBoot<T extends { readonly shell: RemoteShell; readonly facts: MachineFacts }>(
   machine: T,
   io: Pick<CliIo, 'writeOut'>,

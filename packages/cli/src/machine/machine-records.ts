@@ -8,12 +8,18 @@ import { sharesCa } from './cluster.js';
 import { resolveDestination, type Workstation } from './destinations.js';
 import type { Machine } from './machines.js';
 
-/** Lists a machine in the saved connection, unless that is for another cluster. An upgrade then works without a leader. */
+/**
+ * Adds a machine to the saved connection, unless that connection is for another cluster. An upgrade can then find the
+ * machine even if the region has no leader.
+ */
 export function rememberDestination({ destination, facts }: Machine, { environment }: CliIo): void {
   if (sharesCa(facts, savedConnection(environment)?.caCert)) rememberMachine(destination, environment);
 }
 
-/** Tells the region how a machine is reached, so that other workstations can upgrade and remove it. A failure only warns. */
+/**
+ * Stores a machine's SSH destination in the region, so that other workstations can upgrade and remove it. A failure is
+ * only a warning.
+ */
 export async function recordMachine(machine: Machine, workstation: Workstation): Promise<void> {
   const { destination, facts } = machine;
   const { io } = workstation;

@@ -31,9 +31,11 @@ interface Context extends Workstation {
   readonly client: ApiClient;
 }
 
-const SHORT_ID = 8;
-const PROBE_MS = 15_000;
-const ERASE = '`steppe leave -force -delete-data`';
+const SHORT_ID_LENGTH = 8;
+const CONNECT_SECONDS = 30;
+const CONNECT_SECONDS_IF_DOWN = 5;
+const PROBE_TIMEOUT_MS = 15_000;
+const ERASE_COMMAND = '`steppe leave -force -delete-data`';
 
 export const machineRemove = defineCommand({
   flags: { ...SSH_FLAGS, yes: { kind: 'bool', usage: 'do not ask for confirmation, even if volumes are lost' } },
@@ -52,8 +54,8 @@ export const machineRemove = defineCommand({
     const { target: listed, destination } = await findMachine(given, inventory, context);
     const target = await checkConnection(listed, client);
     const warnings = target.server === undefined ? [] : checkQuorum(target.server, inventory);
-    // The first value of an option counts, so the user's own comes first.
-    const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? 30 : 5}`;
+    // ssh uses the first value of an option, so the user's options come first.
+    const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? CONNECT_SECONDS : CONNECT_SECONDS_IF_DOWN}`;
     const ssh = { ...flags, 'ssh-option': [...(flags['ssh-option'] ?? []), timeout] };
     const destinations = destination === undefined ? [] : [destination];
     let problem = 'No SSH destination of it is known.';
@@ -66,7 +68,7 @@ export const machineRemove = defineCommand({
   },
 });
 
-/** Other tokens do not see all volumes and voters. */
+/** Requires a management token, because other tokens do not see all volumes and voters. */
 async function requireManagement(client: ApiClient): Promise<void> {
   await client.get('/v1/operator/raft/configuration').catch((error: unknown) => {
     if (!(error instanceof UnexpectedResponse)) throw error;
@@ -87,7 +89,9 @@ async function findMachine(
     (machine) =>
       addressesOf(machine).includes(unbracketHost(given)) ||
       machine.record?.Destination === given ||
-      agentsOf(machine).some(({ id, name }) => name === given || (given.length >= SHORT_ID && id.startsWith(given))),
+      agentsOf(machine).some(
+        ({ id, name }) => name === given || (given.length >= SHORT_ID_LENGTH && id.startsWith(given)),
+      ),
   );
   const typed = named.length === 0 && isSshDestination(given) ? await resolveDestination(given, context) : undefined;
   const isReached = (machine: RegionMachine): boolean =>
@@ -102,19 +106,23 @@ async function findMachine(
   return { target, destination };
 }
 
-/** A lost node is ready until its heartbeat is due, and cannot be drained. One whose server has gone reconnects in seconds. */
+/**
+ * Marks the machine's node as down if it is connected to no server. A lost node stays ready until it misses its
+ * heartbeat, but cannot be drained. The check is retried, because a node whose server has stopped reconnects within
+ * seconds.
+ */
 async function checkConnection(target: RegionMachine, client: ApiClient): Promise<RegionMachine> {
   const node = target.client;
   if (node === undefined || !isUp(node) || node.state === 'initializing') return target;
-  const silent = new Error('the node is connected to no server');
+  const disconnected = new Error('the node is connected to no server');
   const backoff = { baseMs: 1_000, maxMs: 2_000 };
   try {
     await retry({ clock: new SystemClock(), backoff, maxAttempts: 4 }, async () => {
-      if ((await client.get('/v1/join/status/{id}', { id: node.id })).Problem !== '') throw silent;
+      if ((await client.get('/v1/join/status/{id}', { id: node.id })).Problem !== '') throw disconnected;
     });
     return target;
   } catch (error) {
-    if (error !== silent) throw error;
+    if (error !== disconnected) throw error;
     return { ...target, client: { ...node, state: 'down' } };
   }
 }
@@ -153,13 +161,13 @@ async function planRemoval(
     });
     for (const own of await readOwnDestinations(context))
       if (leadsTo(own, target) || own.given === machine?.destination) forgetMachine(own.given, io.environment);
-    io.writeOut(`${(await describeRest(target, machine !== undefined, client)).join('\n')}\n`);
+    io.writeOut(`${(await describeLeftovers(target, machine !== undefined, client)).join('\n')}\n`);
     if (node !== undefined) io.writeOut(await describeRecovery(client, [node.id]).catch(() => ''));
   };
   return { text, apply };
 }
 
-async function describeRest(
+async function describeLeftovers(
   { name, server, client: node }: RegionMachine,
   isStopped: boolean,
   client: ApiClient,
@@ -169,30 +177,34 @@ async function describeRest(
   return [
     `${name} is removed.`,
     isStopped
-      ? `Its data is still on its disk. ${ERASE} there deletes it, after which the machine can be added again.`
-      : `If it still runs or returns, ${node === undefined ? 'its agent keeps' : 'its agents and tasks keep'} running. ${ERASE} there stops that and deletes its data, after which the machine can be added again.`,
+      ? `Its data is still on its disk. ${ERASE_COMMAND} there deletes it, after which the machine can be added again.`
+      : `If it still runs or returns, ${node === undefined ? 'its agent keeps' : 'its agents and tasks keep'} running. ${ERASE_COMMAND} there stops that and deletes its data, after which the machine can be added again.`,
     mayReturn && 'Until then, keep it off: servers of this version let a removed server join again.',
     server !== undefined &&
       "Its disk still holds the key of the region's CA, and the state with all secrets. Unless you erase it, run `steppe tls ca rotate`, and replace tokens and secrets.",
   ].filter((line) => line !== false);
 }
 
-/** Moves the saved connection to a server that answers this workstation. @throws if it would have none */
+/**
+ * Plans to move the saved connection from the removed machine to another server that this workstation reaches.
+ * @throws if the machine is the only such server
+ */
 async function connectionSteps(target: RegionMachine, io: CliIo): Promise<readonly Step[]> {
   const source = { flags: {}, io };
   const hosts = new Set([...addressesOf(target), hostOf(target.record?.Login ?? '')]);
-  const isOwn = (url: string): boolean => hosts.has(unbracketHost(new URL(url).hostname));
+  const isTargetUrl = (url: string): boolean => hosts.has(unbracketHost(new URL(url).hostname));
   const { address } = connectionOf(source);
-  if (target.server === undefined || !isOwn(address)) return [];
+  if (target.server === undefined || !isTargetUrl(address)) return [];
   const saved = isAddressGiven(source) ? undefined : savedConnection(io.environment);
-  const others = (saved === undefined ? [] : urlsOf(saved)).filter((url) => !isOwn(url));
+  const others = (saved === undefined ? [] : urlsOf(saved)).filter((url) => !isTargetUrl(url));
   const probe = (url: string, signal: AbortSignal): Promise<string> =>
     createCommandClient({ flags: { address: url }, io })
       .get('/v1/status/peers', {}, { signal })
       .then(() => url);
   const end = new AbortController();
-  const next = await withDeadline({ clock: new SystemClock(), timeoutMs: PROBE_MS, signals: [end.signal] }, (signal) =>
-    Promise.any(others.map((url) => probe(url, signal))).finally(() => end.abort()),
+  const next = await withDeadline(
+    { clock: new SystemClock(), timeoutMs: PROBE_TIMEOUT_MS, signals: [end.signal] },
+    (signal) => Promise.any(others.map((url) => probe(url, signal))).finally(() => end.abort()),
   ).catch(() => undefined);
   if (next === undefined && isUp(target.server)) {
     throw new Error(

@@ -42,7 +42,7 @@ interface Upgrade {
   readonly machine: Machine;
   readonly packages: readonly string[];
   readonly release: Release;
-  /** Filled before the first machine is changed. */
+  /** The list is filled before the first machine is changed, so that a failed download changes nothing. */
   readonly parts: Part[];
 }
 
@@ -114,8 +114,8 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
     warnTo(io)(
       `Tasks get Node.js ${changed.release.node} at their next start. Deploy apps with compiled modules again after the upgrade.`,
     );
-  const turns = upgrades.map((upgrade, index) => ({ ...upgrade, ...planTurn(upgrade, index, flags, io) }));
-  return { text: turns.map(({ text }) => text).join('\n'), apply: () => upgradeInTurn(turns, flags, io) };
+  const plans = upgrades.map((upgrade, index) => ({ ...upgrade, ...planMachineUpgrade(upgrade, index, flags, io) }));
+  return { text: plans.map(({ text }) => text).join('\n'), apply: () => upgradeOneByOne(plans, flags, io) };
 }
 
 const major = (version: string): string | undefined => version.split('.')[0];
@@ -155,7 +155,12 @@ async function askRegion(
   return { refusal, leader: await client.get('/v1/status/leader'), older: older.map(({ name }) => name) };
 }
 
-function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2m' }: Flags, io: CliIo): Plan {
+function planMachineUpgrade(
+  upgrade: Upgrade,
+  index: number,
+  { force = false, timeout = '2m' }: Flags,
+  io: CliIo,
+): Plan {
   const { machine, release } = upgrade;
   const { server, client, current } = machine.facts;
   const agents = [server && 'the server', client && 'the client'].filter(Boolean).join(' and ');
@@ -174,17 +179,17 @@ function planTurn(upgrade: Upgrade, index: number, { force = false, timeout = '2
   ]);
 }
 
-async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], flags: Flags, io: CliIo): Promise<void> {
+async function upgradeOneByOne(plans: readonly (Upgrade & Plan)[], flags: Flags, io: CliIo): Promise<void> {
   // A failed download must not leave the cluster with two versions.
-  for (const { machine, release, parts } of turns)
+  for (const { machine, release, parts } of plans)
     parts.push(...(await fetchParts(release, machine.facts.versions, io)));
-  for (const [index, { machine, apply }] of turns.entries()) {
+  for (const [index, { machine, apply }] of plans.entries()) {
     io.writeOut(`==> ${machine.destination}\n`);
     try {
       await apply();
       rememberDestination(machine, io);
     } catch (error) {
-      const rest = turns.slice(index + 1).map((turn) => turn.machine.destination);
+      const rest = plans.slice(index + 1).map((next) => next.machine.destination);
       const untouched = rest.length > 0 ? ` These machines were not changed: ${rest.join(', ')}.` : '';
       throw new Error(
         `${errorMessage(error)}\nThe upgrade has stopped.${untouched} Remove the cause, and repeat this command.`,
@@ -192,7 +197,7 @@ async function upgradeInTurn(turns: readonly (Upgrade & Plan)[], flags: Flags, i
       );
     }
   }
-  // During the restarts, the region may have no leader that stores them.
-  for (const { machine } of turns) await recordMachine(machine, { flags, io });
+  // The records are written last, because the region may have no leader during the restarts.
+  for (const { machine } of plans) await recordMachine(machine, { flags, io });
   io.writeOut(`These machines run version ${BUILD.steppeVersion}. \`steppe doctor\` names any others that do not.\n`);
 }

@@ -25,9 +25,9 @@ export interface Plan {
   readonly apply: () => Promise<void>;
 }
 
-/** A change with its description, so that a plan cannot do what it has not printed. */
+/** A change together with its description, so that a plan cannot do anything that it has not printed. */
 export interface Step {
-  /** Continues "this will". */
+  /** The description, which completes the sentence "This will …". */
   readonly text: string;
   readonly run: () => Promise<void>;
 }
@@ -35,7 +35,7 @@ export interface Step {
 interface Session {
   readonly flags: FlagValues<typeof SSH_FLAGS>;
   readonly io: CliIo;
-  /** If given, a machine at which the login fails is left out. */
+  /** If this is set, a failed login is reported to it and that machine is skipped. Otherwise the error is thrown. */
   readonly onUnreachable?: (destination: string, error: unknown) => void;
 }
 

@@ -12,7 +12,11 @@ import { isOlderGlibc } from './requirements.js';
 import type { RoleFlags, Roles } from './roles.js';
 
 const GLIBC_OF_LMDB = '2.34';
-/** For a new machine, whose apt has no lists yet. */
+/** Both clocks are read in whole seconds, so their difference can be wrong by this much. */
+const SKEW_ERROR_MS = 2_000;
+/**
+ * The versions of etcd in old releases of Debian and Ubuntu. On a new machine, apt has no package lists to tell them.
+ */
 const ETCD_OF_RELEASE = new Map([
   ['buster', '3.2.26'],
   ['bullseye', '3.3.25'],
@@ -26,16 +30,19 @@ const REMOVED: Problem = {
 };
 
 export interface Region {
-  /** Of its live servers, without the region, and of its ready nodes. */
+  /** The names of the live servers, without the region's suffix, and of the ready nodes. */
   readonly serverNames: readonly string[];
   readonly nodeNames: readonly string[];
-  /** The IDs of the servers that it keeps out. */
+  /** The IDs of the removed servers, which may not join again. */
   readonly removedServers: readonly string[];
   /** How far a server's clock is ahead of this workstation's; `NaN` if unknown. */
   readonly aheadMs: number;
 }
 
-/** What `init` or `join` would refuse on a machine, found before anything is installed. @param region - the one that it joins */
+/**
+ * Finds the problems for which `init` or `join` would refuse a machine, before anything is installed on it.
+ * @param region - the region that the machine joins
+ */
 export function findObstacles(
   facts: MachineFacts,
   roles: Roles,
@@ -48,8 +55,8 @@ export function findObstacles(
   if ((facts.server ?? facts.client) !== undefined) return storage;
   const settings = settingsOf(flags, { name: facts.hostName, address: '127.0.0.1' });
   const { name, httpPort, rpcPort, serfPort, etcdPort, isSingle } = settings;
-  const ofServer = { rpc: rpcPort, serf: serfPort, ...(!isSingle && { etcd: etcdPort }) };
-  const used = Object.entries({ http: httpPort, ...(roles.isServer && ofServer) })
+  const serverPorts = { rpc: rpcPort, serf: serfPort, ...(!isSingle && { etcd: etcdPort }) };
+  const used = Object.entries({ http: httpPort, ...(roles.isServer && serverPorts) })
     .filter(([, port]) => facts.usedPorts.includes(port))
     .map(([kind, port]) => ({
       cause: `Port ${port} is in use.`,
@@ -64,10 +71,9 @@ export function findObstacles(
     remedy: `Pass another as -name. If that machine is gone, run \`steppe machine remove ${name}\` first.`,
   };
   const skewMs = facts.aheadMs - (region?.aheadMs ?? Number.NaN);
-  // Both times are whole seconds.
   const clock = Number.isNaN(skewMs)
     ? []
-    : skewedClock({ sentMs: skewMs - 2_000, serverMs: 0, receivedMs: skewMs + 2_000 });
+    : skewedClock({ sentMs: skewMs - SKEW_ERROR_MS, serverMs: 0, receivedMs: skewMs + SKEW_ERROR_MS });
   return [...storage, ...invalidSettings(settings), ...used, ...(taken.includes(name) ? [duplicate] : []), ...clock];
 }
 

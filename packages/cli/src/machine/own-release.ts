@@ -19,9 +19,11 @@ import {
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 
-/** This program with a Node.js, for one platform. */
+/** This build of Steppe together with a version of Node.js, for one platform. */
 export interface Release {
-  /** Of its directory on a machine. Builds between two releases have the same version, so it includes a digest. */
+  /**
+   * The name of the release's directory on a machine. It includes a digest, because development builds share a version.
+   */
   readonly name: string;
   readonly node: string;
   readonly platform: string;
@@ -47,7 +49,10 @@ export function packSteppe(): Promise<Upload> {
   return hashTree('steppe', listTree(bundleDirectory()));
 }
 
-/** @param wanted - default: the newest with long-term support */
+/**
+ * Resolves the version of Node.js.
+ * @param wanted - a version or range; by default, the newest release with long-term support
+ */
 export async function chooseNode(wanted: string | undefined, platforms: readonly string[], io: CliIo): Promise<string> {
   const options = { environment: io.environment, report: eventPrinter(io) };
   const version = await resolveNodeVersion(wanted || `>=${MIN_NODE}`, [...new Set(platforms)], options);
@@ -61,11 +66,11 @@ export function releaseOf(steppe: Upload, node: string, platform: string): Relea
 
 export const steppeVersionOf = (name: string): string => name.split('_')[0] ?? '';
 
-/** Among the directories of a machine, one from which the release can copy its Node.js. */
-export const withSameNode = ({ node }: Release, versions: readonly string[]): string | undefined =>
+/** Finds an installed version from which the release can copy its Node.js. */
+export const findVersionWithSameNode = ({ node }: Release, versions: readonly string[]): string | undefined =>
   versions.find((name) => name.endsWith(`_node-${node}`));
 
-/** Gets the parts that a machine with these directories lacks. */
+/** Fetches the archives that a machine with these installed versions still needs. */
 export async function fetchParts(release: Release, versions: readonly string[], io: CliIo): Promise<readonly Part[]> {
   const { name, node, platform, steppe } = release;
   if (versions.includes(name)) return [];
@@ -78,25 +83,25 @@ export async function fetchParts(release: Release, versions: readonly string[], 
       directory: `node_modules/${lmdb}`,
     },
   ];
-  if (withSameNode(release, versions) !== undefined) return parts;
+  if (findVersionWithSameNode(release, versions) !== undefined) return parts;
   const { path } = await fetchNodeArchive(node, platform, { environment: io.environment, report: eventPrinter(io) });
   const archive = await hashFile('node', path);
   return [{ label: `Node.js ${node}`, archive, directory: 'node', hasTopDirectory: true }, ...parts];
 }
 
-/** The directory of Steppe's own package.json. */
+/** Finds the directory of Steppe's own package.json. */
 function findOwnPackage(directory = bundleDirectory()): string | undefined {
   if (existsSync(join(directory, 'package.json'))) return directory;
   return dirname(directory) === directory ? undefined : findOwnPackage(dirname(directory));
 }
 
-/** The versions of Steppe's native packages for all platforms. */
+/** Reads the versions of Steppe's native packages for all platforms. */
 export function readNativeVersions(): Readonly<Record<string, string>> {
   const own = findOwnPackage();
   return own === undefined ? {} : readPackage(own).manifest.optionalDependencies;
 }
 
-/** A workstation has installed only the package for its own platform. */
+/** Lists the files of a native package. It is downloaded if the workstation has another platform than the machine. */
 async function listPackage(name: string, io: CliIo): Promise<FileTree> {
   const paths = createRequire(import.meta.url).resolve.paths(name) ?? [];
   const installed = paths.map((path) => join(path, name)).find((path) => existsSync(path));

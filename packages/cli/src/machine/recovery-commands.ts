@@ -8,13 +8,15 @@ import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
 import { oneLine } from '@steppe/values/internal';
 
 const flag = (name: string, value: string): string => ` -${name}=${shellWord(oneLine(value))}`;
-/** Also for `default`, because the environment or a `package.json` may name another. */
+/** The flag is printed even for `default`, because the environment or a `package.json` may name another namespace. */
 const namespaceFlag = (namespace: string): string => flag('namespace', namespace);
 
 export const isPinnedTo = (job: Job | undefined, nodeIds: readonly string[]): boolean =>
   job?.Stop === false && job.Constraints?.some(({ RTarget }) => nodeIds.includes(RTarget)) === true;
 
-/** What brings back the apps and built-in jobs of nodes that are removed. Empty if they had none. */
+/**
+ * Lists the commands that bring back the apps and built-in jobs of removed nodes. The text is empty if they had none.
+ */
 export async function describeRecovery(client: ApiClient, lost: readonly string[]): Promise<string> {
   const [ingress, backups, watcher, nodes] = await Promise.all([
     unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
@@ -24,7 +26,7 @@ export async function describeRecovery(client: ApiClient, lost: readonly string[
   ]);
   const live = nodes.filter(({ ID, Status }) => Status === 'ready' && !lost.includes(ID));
   const node = flag('node', live.length === 1 ? (live[0]?.Name ?? '') : 'NODE');
-  // The command would add the namespace of its caller to those that the ingress serves.
+  // Without -namespace, `ingress enable` would add the caller's namespace to the served ones.
   const [served = 'default'] = ingressSettingsOf(ingress)?.namespaces ?? [];
   const commands = [
     ...(await appCommands(client, lost, backups?.Stop === false)),

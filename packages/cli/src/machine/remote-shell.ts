@@ -8,22 +8,27 @@ import { UsageError } from '../shared/command.js';
 import { readScript, script } from './scripts.js';
 
 interface Streams {
-  /** The script must read exactly these bytes. */
+  /** The script's standard input. The script must read exactly these bytes. */
   readonly input?: AsyncIterable<Uint8Array>;
-  /** Gets the output, instead of the caller. */
+  /** Receives each line of output, which `run` then does not return. */
   readonly onLine?: (line: string) => void;
 }
 
 const MAX_KEPT_LINES = 200;
+const SSH_FAILURE_CODE = 255;
 const LOG_IN = 'log in';
 const LOGIN_REMEDY =
   'Log in once with ssh itself. A new machine may still be starting, or want another user or a new password.';
 
 const readLoop = (): string => readScript('loop').trim().split('\n').at(-1) ?? '';
 
-/** @param options - for `ssh -o`. @throws UsageError */
+/**
+ * Builds the arguments of `ssh`.
+ * @param options - values for `ssh -o`
+ * @throws UsageError if the destination is not valid
+ */
 export function sshArguments(destination: string, options: readonly string[]): readonly string[] {
-  // The first value of an option counts.
+  // ssh uses the first value of an option, so the user's options override these defaults.
   const all = [...options, 'ConnectTimeout=30', 'ServerAliveInterval=20', 'RemoteCommand=none'];
   return ['-T', ...all.flatMap((option) => ['-o', option]), ...destinationArguments(destination)];
 }
@@ -55,7 +60,7 @@ export class RemoteShell {
   readonly #lines: AsyncIterator<string, undefined>;
   readonly #end: Promise<number | Error | null>;
 
-  /** @param options - for `ssh -o` */
+  /** @param options - values for `ssh -o` */
   constructor(destination: string, options: readonly string[], environment: Environment) {
     this.destination = destination;
     this.#args = sshArguments(destination, options);
@@ -69,13 +74,16 @@ export class RemoteShell {
     this.#lines = createInterface({ input: this.#ssh.stdout })[Symbol.asyncIterator]();
   }
 
-  /** Waits for the login. @returns the machine's own address of the connection */
+  /**
+   * Waits for the login.
+   * @returns the address of the connection on the machine's side
+   */
   async open(): Promise<string> {
     await this.#read(LOG_IN);
     return (await this.run(LOG_IN, script('session', ['print_connection']))).split(' ')[2] ?? '';
   }
 
-  /** The name that the user's configuration of `ssh` has for the machine, and whether only another host resolves it. */
+  /** Returns the host name from the user's SSH configuration, and whether a jump host or proxy leads to it. */
   async findHost(): Promise<{ readonly name: string | undefined; readonly isProxied: boolean }> {
     const { stdout } = await captureProgram('ssh', ['-G', ...this.#args], { env: this.#env, timeoutMs: 30_000 });
     const text = stdout.toString();
@@ -91,7 +99,11 @@ export class RemoteShell {
     await this.#read('become root');
   }
 
-  /** Runs a script with `sh -e`. @param purpose - continues "Could not" @returns the end of its output */
+  /**
+   * Runs a script with `sh -e`.
+   * @param purpose - completes the error message "Could not …"
+   * @returns the last lines of the script's output
+   */
   async run(purpose: string, text: string, { input, onLine }: Streams = {}): Promise<string> {
     this.#send(`(${text}\n)${input === undefined ? ' </dev/null' : ''}`);
     for await (const chunk of input ?? []) {
@@ -125,7 +137,7 @@ export class RemoteShell {
     const end = await this.#end;
     if (end !== null && typeof end === 'object')
       return `Cannot start ssh (${end.message}). Install the client of OpenSSH.`;
-    const cause = end === 255 || end === null ? ', because the SSH connection has failed' : '';
+    const cause = end === SSH_FAILURE_CODE || end === null ? ', because the SSH connection has failed' : '';
     const remedy = purpose === LOG_IN ? [LOGIN_REMEDY] : [];
     return [`Could not ${purpose} on ${this.destination}${cause}.`, ...output, ...remedy].join('\n  ');
   }

@@ -6,13 +6,13 @@ import { isSameMachine, isUp, type RegionMachine, type Server } from './inventor
 import type { Machine } from './machines.js';
 import { isPinnedTo } from './recovery-commands.js';
 
-/** A root shell on the machine, or why there is none. */
+/** A root shell on the machine, or a sentence that says why there is none. */
 export type Access = Machine | string;
 
 export function checkAccess(machine: Machine, target: RegionMachine): Access {
   const { destination, facts } = machine;
   const ids = new Set(['', facts.serverId, facts.nodeId]);
-  // `leave` stops whichever agent has the role there, so it must not be a successor.
+  // `leave` stops whichever agent has the role on that machine, so the machine must not have newer agents by now.
   const hasOther =
     (facts.serverId !== '' && !ids.has(target.server?.id ?? '')) ||
     (facts.nodeId !== '' && !ids.has(target.client?.id ?? ''));
@@ -22,7 +22,11 @@ export function checkAccess(machine: Machine, target: RegionMachine): Access {
 
 const namesOf = (servers: readonly Server[]): string => servers.map(({ name }) => name).join(', ');
 
-/** @returns warnings about the servers that remain. @throws if the region cannot do without this one */
+/**
+ * Checks that the region keeps its quorum without a server.
+ * @returns warnings about the servers that remain
+ * @throws if the region cannot do without the server
+ */
 export function checkQuorum(target: Server, inventory: readonly RegionMachine[]): readonly string[] {
   const others = inventory.flatMap(({ server }) => (server === undefined || server === target ? [] : [server]));
   if (!others.some(isUp)) {
@@ -47,7 +51,7 @@ export function checkQuorum(target: Server, inventory: readonly RegionMachine[])
   ];
 }
 
-/** What cannot move to another node. Each text continues "The cluster loses". */
+/** Lists what cannot move to another node. Each item completes the sentence "The cluster loses …". */
 export async function listLosses(client: ApiClient, nodeId: string): Promise<readonly string[]> {
   const [created, node, ingress, backups] = await Promise.all([
     client.get('/v1/volumes', { type: 'host', namespace: '*', node_id: nodeId }),

@@ -10,7 +10,7 @@ import type { Machine, Step } from './machines.js';
 
 interface Removal {
   readonly target: RegionMachine;
-  /** Absent if SSH does not lead to it. */
+  /** The root shell, or `undefined` if the machine cannot be reached over SSH. */
   readonly machine: Machine | undefined;
   readonly client: ApiClient;
   readonly io: CliIo;
@@ -19,8 +19,8 @@ interface Removal {
 const DRAIN_DEADLINE_NS = 3_600e9;
 
 /**
- * The client goes first, because its drain may need the server beside it. Each step can be repeated, and the record goes
- * last, so a second run finishes an interrupted one.
+ * Plans the removal of a machine. The client is removed first, because its drain may need the machine's server. Each
+ * step is idempotent and the record is deleted last, so a second run finishes an interrupted one.
  */
 export function removalSteps(removal: Removal): readonly Step[] {
   const { target, machine, client } = removal;
@@ -28,7 +28,7 @@ export function removalSteps(removal: Removal): readonly Step[] {
   const steps = [...clientSteps(removal), ...(server === undefined ? [] : serverSteps(server, removal))];
   if (record === undefined || (server !== undefined && machine === undefined)) return steps;
   const id = record.ServerID || record.NodeID;
-  const forget = (): Promise<void> => despiteElection(() => client.delete('/v1/steppe/machine/{id}', { id }));
+  const forget = (): Promise<void> => retryDuringElection(() => client.delete('/v1/steppe/machine/{id}', { id }));
   return [...steps, { text: 'delete its record in the region', run: forget }];
 }
 
@@ -53,12 +53,12 @@ function serverSteps(server: Server, removal: Removal): readonly Step[] {
     ...leaveSteps('server', isUp(server), removal),
     machine === undefined && {
       text: 'make the other servers refuse its server, in case it returns',
-      run: () => despiteElection(() => client.put('/v1/steppe/machines', {}, mark)),
+      run: () => retryDuringElection(() => client.put('/v1/steppe/machines', {}, mark)),
     },
     !isUp(server) && { text: 'remove its member from etcd, if it has one', run: () => removePeer(server.id, client) },
     server.member !== '' && {
       text: 'mark its server as left in gossip',
-      run: () => despiteElection(() => client.put('/v1/agent/force-leave', { node: server.member })),
+      run: () => retryDuringElection(() => client.put('/v1/agent/force-leave', { node: server.member })),
     },
   ].filter((step) => step !== false);
 }
@@ -89,15 +89,15 @@ async function drain(id: string, { client, io }: Removal): Promise<void> {
     throw new Error('Somebody has canceled the drain.');
 }
 
-/** The leader may remove the member at the same time, so each attempt looks first. */
+/** Removes a server from etcd. The leader may do so at the same time, so each attempt first reads the members. */
 const removePeer = (id: string, client: ApiClient): Promise<void> =>
-  despiteElection(async () => {
+  retryDuringElection(async () => {
     const { Servers } = await client.get('/v1/operator/raft/configuration');
     if (Servers.some(({ ID }) => ID === id)) await client.delete('/v1/operator/raft/peer', { id });
   });
 
-/** The server that has just stopped may have led, or have had this connection. */
-const despiteElection = (request: () => Promise<unknown>): Promise<void> =>
+/** Retries a request, because the server that has just stopped may have been the leader, or the one that we talk to. */
+const retryDuringElection = (request: () => Promise<unknown>): Promise<void> =>
   retry(
     {
       clock: new SystemClock(),

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { MachineFacts } from './machine-facts.js';
-import { findLackOfRoom, missingPackages } from './requirements.js';
+import { findDiskProblems, missingPackages } from './requirements.js';
 
 const lacking = (names: string, others: Partial<MachineFacts> = {}): MachineFacts =>
   ({
@@ -38,7 +38,7 @@ test('a server needs nft only to close its ports', () => {
 
 test('programs need room on a file system that runs them', () => {
   const causes = (names: string, freeBytes: number) =>
-    findLackOfRoom('a', lacking(names, { freeBytes })).map(({ cause }) => cause);
+    findDiskProblems('a', lacking(names, { freeBytes })).map(({ cause }) => cause);
   expect(causes('', 1e6)).toEqual([expect.stringContaining('a version needs')]);
   expect(causes('programs-directory', 1e10)).toEqual([expect.stringContaining('noexec')]);
   expect([...causes('', 1e10), ...causes('', Number.NaN)]).toEqual([]);

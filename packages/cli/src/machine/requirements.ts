@@ -8,12 +8,12 @@ const PLATFORMS: ReadonlyMap<string, string> = new Map([
   ['Linux aarch64', 'linux-arm64'],
 ]);
 const MIN_GLIBC = '2.28';
-/** Node.js, packed and unpacked, and Steppe. */
+/** The disk space for one version: Steppe, and Node.js both as an archive and unpacked. */
 const VERSION_BYTES = 256 * 2 ** 20;
 
 type Uses = { readonly [Use in 'etcd' | 'tasks' | 'firewall']?: boolean };
 
-/** What is needed, its package on Debian, its purpose, and which machines need it unless all do. */
+/** The programs and files that Steppe needs. An entry with `only` applies only to machines with that use. */
 const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: string, only?: keyof Uses])[] = [
   ['tar', 'tar', 'to unpack Steppe'],
   ['gzip', 'gzip', 'to unpack Steppe'],
@@ -32,14 +32,14 @@ const REQUIREMENTS: readonly (readonly [name: string, debian: string, purpose: s
   ['nft', 'nftables', 'from nftables, for -close-ports', 'firewall'],
 ];
 
-/** As in the names of the archives of Node.js; empty if there are none. */
+/** Returns the platform as the archives of Node.js name it, or an empty string if it is not supported. */
 export const platformOf = ({ kernel }: MachineFacts): string => PLATFORMS.get(kernel) ?? '';
 
 export const isOlderGlibc = ({ glibc }: MachineFacts, version: string): boolean =>
   compareVersionTexts(glibc, version) < 0;
 
-/** Why a machine cannot hold a further version. */
-export function findLackOfRoom(destination: string, { lacks, freeBytes }: MachineFacts): readonly Problem[] {
+/** Finds the reasons why a machine's disk cannot take another version. */
+export function findDiskProblems(destination: string, { lacks, freeBytes }: MachineFacts): readonly Problem[] {
   const place = `The file system of ${PROGRAMS_DIR} on ${destination}`;
   if (lacks.has('programs-directory'))
     return [{ cause: `${place} is read-only, or has the option noexec.`, remedy: 'Mount another one at that path.' }];
@@ -47,7 +47,10 @@ export function findLackOfRoom(destination: string, { lacks, freeBytes }: Machin
   return freeBytes < VERSION_BYTES ? [{ cause, remedy: 'Make room, or let the file system grow.' }] : [];
 }
 
-/** The Debian packages that a machine needs. @throws an `Error` that names all that cannot be installed */
+/**
+ * Lists the Debian packages that must be installed.
+ * @throws an `Error` that names every requirement that cannot be installed
+ */
 export function missingPackages(destination: string, facts: MachineFacts, uses: Uses): readonly string[] {
   const { lacks, kernel, system } = facts;
   const missing = REQUIREMENTS.filter(([name, , , only]) => lacks.has(name) && (only === undefined || uses[only]));
@@ -57,7 +60,7 @@ export function missingPackages(destination: string, facts: MachineFacts, uses: 
     ...(lacks.has('systemd') ? ['a running systemd'] : []),
   ];
   const all = [...unfit, ...(lacks.has('debian') ? missing.map(([name, , purpose]) => `${name}, ${purpose}`) : [])];
-  // restic has a step of its own, which may fail.
+  // restic is installed in a separate step, which is allowed to fail.
   const pending = facts.pendingPackages.filter((name) => name !== 'restic');
   if (all.length === 0) return [...new Set([...pending, ...missing.map(([, debian]) => debian)])];
   const remedy =

@@ -89,13 +89,13 @@ export function chooseRoles(
   return { isFirst, isServer, isClient };
 }
 
-/** The flags that give a further agent the addresses and closed ports of one that exists. */
-export const placeOf = (agent: NonNullable<MachineFacts['server']>): RoleFlags => ({
+/** Returns the flags that give a second agent the addresses and the `-close-ports` setting of an existing one. */
+export const networkFlagsOf = (agent: NonNullable<MachineFacts['server']>): RoleFlags => ({
   ...(agent.outerAddress !== '' && { address: agent.address, bind: agent.bind, 'outer-address': agent.outerAddress }),
   ...(agent.closesPorts && { 'close-ports': true }),
 });
 
-/** The flags for `init` or `join`. */
+/** Builds the arguments for `init` or `join`. */
 export const setupArguments = (flags: RoleFlags, role: 'server' | 'client'): readonly string[] => [
   '-systemd',
   ...(role === 'server' ? PASSED_ON : AGENT_FLAGS).flatMap((name) =>

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import type { RemoteShell } from './remote-shell.js';
 import { script } from './scripts.js';
-import { trialsOf } from './trials.js';
+import { createProbe } from './connectivity-probe.js';
 
 let root = '';
 beforeEach(() => void (root = realpathSync(createTempDirectory())));
@@ -172,9 +172,9 @@ skipUnless(
         return '';
       },
     };
-    const trials = trialsOf(shell as RemoteShell, undefined as never);
+    const probe = createProbe(shell as RemoteShell, undefined as never);
     const port = await freePort();
-    expect(await trials.findClosed('workstation', '127.0.0.1', [port])).toEqual([]);
-    expect(await trials.dial([{ host: '127.0.0.1', port }])).toEqual(new Map());
+    expect(await probe.findClosed('workstation', '127.0.0.1', [port])).toEqual([]);
+    expect(await probe.dial([{ host: '127.0.0.1', port }])).toEqual(new Map());
   });
 });

@@ -12,7 +12,7 @@ export const PATHS = {
   APT_LOCKS: '/var/lib/dpkg/lock-frontend /var/lib/dpkg/lock /var/lib/apt/lists/lock /var/cache/apt/archives/lock',
 };
 
-/** A file of `scripts`. A checkout on Windows may have given it other line ends. */
+/** Reads a shell script. Line ends are normalized, because a checkout on Windows may have changed them. */
 export function readScript(name: 'inspect' | 'install' | 'launcher' | 'loop' | 'session'): string {
   const here = dirname(fileURLToPath(import.meta.url));
   const bundled = join(here, 'machine-scripts');
@@ -20,7 +20,7 @@ export function readScript(name: 'inspect' | 'install' | 'launcher' | 'loop' | '
   return readFileSync(join(directory, `${name}.sh`), 'utf8').replaceAll('\r\n', '\n');
 }
 
-/** The text that calls a function of a script. */
+/** Builds the shell code that calls one function of a script. */
 export function script(
   name: 'inspect' | 'install' | 'session',
   call: readonly (string | number)[],

@@ -9,20 +9,21 @@ import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, isAddressGiven } from '../shared/command.js';
 
 export interface Tunnel {
-  /** For `ssh -o`. */
+  /** The value for `ssh -o` that opens the tunnel. */
   readonly option: string;
-  /** Has a connection that leads through the tunnel. */
+  /** The command's I/O, with an environment whose connection leads through the tunnel. */
   readonly io: CliIo;
 }
 
 /**
- * A way to a server in a private network, through the new machine, which must reach it anyway. TLS ends at the server, so that
- * machine cannot read the token. @returns `undefined` if there is a direct way
+ * Plans an SSH tunnel to a server in a private network. It leads through the new machine, which must reach that server
+ * anyway. TLS ends at the server, so the machine cannot read the token.
+ * @returns `undefined` if no tunnel is needed or possible
  */
 export async function planTunnel(io: CliIo): Promise<Tunnel | undefined> {
   const source = { flags: {}, io };
   const saved = isAddressGiven(source) ? undefined : savedConnection(io.environment);
-  // Only with a list of servers does TLS prove who answers.
+  // Only a connection with a list of servers verifies by TLS that a server of the region answers.
   const server = saved?.servers && parseEndpoint(saved.address);
   if (saved === undefined || !server || isIP(server.host) === 0 || !isPrivateAddress(server.host)) return undefined;
   const failure = await createCommandClient(source)

@@ -3,25 +3,25 @@ import { connectionFile, readMachines } from '@steppe/setup/internal';
 import { errorMessage } from '@steppe/values';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
-import { chooseDestination, leadsTo, readOwnDestinations, type Workstation } from './destinations.js';
+import { chooseDestination, leadsTo, PARALLEL_LOOKUPS, readOwnDestinations, type Workstation } from './destinations.js';
 import { agentsOf, isGone, isSameMachine, readInventory, type RegionMachine } from './inventory.js';
 import type { Machine } from './machines.js';
 
-/** Where an upgrade without arguments logs in. */
+/** The machines that an upgrade logs in to. */
 export interface Targets {
   readonly destinations: readonly string[];
-  /** The machines that it should reach, with their destinations. Absent if the region cannot be asked. */
+  /** The machines that the region lists, each with its SSH destination. It is absent if the region was not read. */
   readonly expected?: ReadonlyMap<RegionMachine, string | undefined>;
 }
 
-/** The machines of the region that have neither left nor been evicted. */
+/** Finds the machines of the region that have neither left nor been evicted. */
 export async function findTargets(workstation: Workstation): Promise<Targets> {
   const { io } = workstation;
   let inventory: readonly RegionMachine[];
   try {
     inventory = await readInventory({ flags: {}, io });
   } catch (error) {
-    // An upgrade may be what repairs the servers.
+    // The upgrade may be what repairs the servers, so it goes on with the saved destinations.
     const destinations = readMachines(io.environment);
     warnTo(io)(`The region does not list its machines: ${errorMessage(error)}`);
     if (destinations.length > 0) io.writeOut(`Connecting to the "machines" of ${connectionFile(io.environment)}\n`);
@@ -34,23 +34,24 @@ export async function findTargets(workstation: Workstation): Promise<Targets> {
     io.writeOut(`Skipping ${machine.name}: ${reason}. \`steppe machine remove ${machine.name}\` forgets it.\n`);
   }
   const members = inventory.filter((machine) => !gone.includes(machine));
-  const chosen = await mapLimit(members, 8, (machine) => chooseDestination(machine, own, workstation));
-  // If the region has no record of a machine, only a login tells whether one of these leads to it.
+  const chosen = await mapLimit(members, PARALLEL_LOOKUPS, (machine) => chooseDestination(machine, own, workstation));
+  // If the region has no record of a machine, only a login tells whether an unlisted destination leads to it.
   const unlisted = own.filter((each) => !inventory.some((machine) => leadsTo(each, machine)));
-  const unplaced = chosen.includes(undefined) ? unlisted : [];
-  for (const { given } of unlisted.filter((each) => !unplaced.includes(each)))
+  const candidates = chosen.includes(undefined) ? unlisted : [];
+  for (const { given } of unlisted.filter((each) => !candidates.includes(each)))
     warnTo(io)(`Skipping ${given}: the region does not list it. Name it to upgrade it.`);
   return {
-    destinations: [...new Set([...chosen.flatMap((each) => each ?? []), ...unplaced.map(({ given }) => given)])],
+    destinations: [...new Set([...chosen.flatMap((each) => each ?? []), ...candidates.map(({ given }) => given)])],
     expected: new Map(members.map((machine, index) => [machine, chosen[index]])),
   };
 }
 
 /**
- * Compares the logins with the region.
- * @param failures - the errors of the other destinations
- * @returns the machines to upgrade, and what the upgrade lacks without the others
- * @throws if it lacks a server, because the region may not spare another, and clients must not be newer than servers
+ * Matches the machines at which the login has succeeded with those that the region lists.
+ * @param failures - the login errors of the other destinations
+ * @returns the machines to upgrade, and the names of the skipped ones
+ * @throws if a server is unreachable, because the restart of another could cost the quorum, and clients must not be
+ * newer than servers
  */
 export function selectMachines(
   { expected }: Targets,
@@ -86,7 +87,7 @@ export function selectMachines(
   warnTo(io)(
     `No SSH destination works or is known for ${unknown.join(', ')}. Name theirs, or remove lost machines with \`steppe machine remove\`.`,
   );
-  // A destination that has failed may be that of one of them.
+  // A failed destination may belong to one of the machines without a known destination.
   const mayBeLost = [...failures.keys()].some((destination) => !assigned.has(destination));
   return { machines: [...new Set(machines)], missed: [...missed, ...(mayBeLost ? unknown : [])] };
 }

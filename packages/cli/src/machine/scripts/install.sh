@@ -60,10 +60,11 @@ try_package() {
   echo "Warning: $2 could not be installed; see $PROGRAMS/apt.log. Going on without it."
 }
 
-# It fails if the machine has a unit of its own with that name.
+# Masking fails if the machine has a unit file of its own with that name.
 mask_etcd() { systemctl mask etcd.service >/dev/null 2>&1 || echo 'Warning: etcd.service could not be masked. Going on.'; }
 
-# The task supervisor and tasks outlive an agent, and keep its version. A rename first, so that no half of one remains.
+# Removes unused versions. The task supervisor and tasks outlive an agent, and keep using its version.
+# A directory is renamed before it is deleted, so that an interruption leaves no partial version.
 prune() {
   for version in versions/*; do
     # shellcheck disable=SC3013 # Every shell of Linux has -ef.
@@ -83,7 +84,7 @@ stage() {
   lock
   rm -rf staged.*
   mkdir "$1"
-  # A copy and no hard link, so that the executable of a process tells which directory it needs.
+  # Node.js is copied instead of linked, so that the executable of a process tells which directory it needs.
   [ -z "${2:-}" ] || cp -a "versions/$2/node" "$1/"
   prune
 }

@@ -3,14 +3,17 @@ import { formatEndpoint, tryConnection, type Endpoint } from '@steppe/setup/inte
 import type { RemoteShell } from './remote-shell.js';
 import { script } from './scripts.js';
 
-/** Long enough for two lost packets. */
+/** The timeout of a probe, which is long enough for two lost packets. */
 const WAIT_SECONDS = 5;
 
-/** Real TCP connections to and from a machine on which nothing is installed yet. `undefined` means that it cannot be tried. */
-export interface Trials {
-  /** The targets that the machine reaches, each with its local address for that, which may be empty. */
+/**
+ * Tests real TCP connections to and from a machine on which nothing is installed yet. A result of `undefined` means
+ * that the test was not possible.
+ */
+export interface ConnectivityProbe {
+  /** Connects from the machine. Maps each target that it reaches to the source address, which may be empty. */
   readonly dial: (targets: readonly Endpoint[]) => Promise<ReadonlyMap<Endpoint, string> | undefined>;
-  /** The ports of the machine that a party does not reach at an address. */
+  /** Connects to the machine at `host`, and returns the ports that cannot be reached. */
   readonly findClosed: (
     from: 'server' | 'workstation',
     host: string,
@@ -18,14 +21,15 @@ export interface Trials {
   ) => Promise<readonly number[] | undefined>;
 }
 
-export const trialsOf = (shell: RemoteShell, client: ApiClient): Trials => ({
+export const createProbe = (shell: RemoteShell, client: ApiClient): ConnectivityProbe => ({
   dial: (targets) => dial(shell, targets),
   findClosed: async (from, host, ports) => {
     const end = new AbortController();
     let isRefused = false;
     const connect = (port: number): void => {
       if (from === 'workstation') return void tryConnection({ host, port });
-      // Every version of a server opens a connection for this request. It fails, because no agent answers.
+      // This request makes a server of any version connect to the address. The join itself fails, because no agent
+      // listens there.
       void client
         .put('/v1/agent/join', { address: [formatEndpoint({ host, port })] }, undefined, { signal: end.signal })
         .catch((error: unknown) => (isRefused ||= error instanceof UnexpectedResponse));
@@ -35,7 +39,7 @@ export const trialsOf = (shell: RemoteShell, client: ApiClient): Trials => ({
   },
 });
 
-async function dial(shell: RemoteShell, targets: readonly Endpoint[]): ReturnType<Trials['dial']> {
+async function dial(shell: RemoteShell, targets: readonly Endpoint[]): ReturnType<ConnectivityProbe['dial']> {
   const pathOf = ({ host, port }: Endpoint): string => `${host}/${port}`;
   const lines: string[] = [];
   const call = ['dial', WAIT_SECONDS, ...new Set(targets.map(pathOf))];
@@ -46,7 +50,10 @@ async function dial(shell: RemoteShell, targets: readonly Endpoint[]): ReturnTyp
   return new Map(reached.map((target) => [target, sources.get(pathOf(target)) ?? '']));
 }
 
-/** A refused connection proves nothing, because another host may have the same private address. So the machine listens. */
+/**
+ * Listens on the machine's ports, and returns those at which no connection arrives. A refused connection would prove
+ * nothing, because another host may have the same private address.
+ */
 async function listen(
   shell: RemoteShell,
   ports: readonly number[],
