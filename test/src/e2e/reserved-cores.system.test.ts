@@ -1,7 +1,7 @@
 import { afterAll, expect, test } from '@jest/globals';
 import { TaskCgroups } from '@steppe/client';
-import { coresText } from '@steppe/domain/internal';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { coresText } from '@steppe/values/internal';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { BuiltAgent } from '../kit/built-agent.js';

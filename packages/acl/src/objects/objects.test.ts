@@ -8,7 +8,6 @@ import {
   type AclRole,
   type AclToken,
 } from '@steppe/domain';
-import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import { parsePolicy } from '../language/parse-policy.js';
 import { encodeRules } from '../language/rules-json.js';
 import { bootstrapToken, parseResetIndex } from './bootstrap.js';
@@ -17,6 +16,7 @@ import { makeOneTimeToken, redeemOneTimeToken } from './one-time-tokens.js';
 import { preparePolicy } from './policies.js';
 import { prepareRole, type RoleContext } from './roles.js';
 import { Secret } from '@steppe/values';
+import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { newAclId } from './acl-id.js';
 import { isExpired, prepareToken, type TokenContext } from './tokens.js';
 

@@ -4,8 +4,8 @@ import { SimClock } from '@steppe/runtime/simulation';
 import { DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, serversUnreachable, tokenExpired, tokenNotFound } from '../errors.js';
 import type { AclToken } from '@steppe/domain';
-import { secretDigest } from '@steppe/domain/internal';
 import { Secret } from '@steppe/values';
+import { secretDigest } from '@steppe/values/internal';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
 import { ClientTokenResolver, type AclRemote } from './client-token-resolver.js';
 

@@ -6,9 +6,9 @@ import {
   type AclRole,
   type AclToken,
 } from '@steppe/domain';
-import { secretDigest } from '@steppe/domain/internal';
 import type { AclSource, NodeIdentity } from '../resolution/server-token-resolver.js';
 import type { Secret } from '@steppe/values';
+import { secretDigest } from '@steppe/values/internal';
 
 /** A well-formed secret or id that repeats one digit. */
 export const idOf = (digit: string): string => '8-4-4-4-12'.replace(/\d+/g, (length) => digit.repeat(Number(length)));

@@ -1,5 +1,5 @@
 import { Clock, provide, Random } from '@steppe/runtime/di';
-import { unbracketHost } from '@steppe/values/internal';
+import { parseCores, unbracketHost } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
 import type { CniOptions } from '@steppe/client';
 import {
@@ -21,7 +21,6 @@ import {
 import { AgentConfig } from '@steppe/config/di';
 import { isJoinQuery, redactJoinEntry } from '@steppe/config/internal';
 import type { ReservedResources } from '@steppe/domain';
-import { parseCores } from '@steppe/domain/internal';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { clientDir } from '../identity/create-identity.js';

@@ -1,8 +1,7 @@
-import { isSshDestination } from '@steppe/domain/internal';
 import { captureProgram, mapLimit } from '@steppe/runtime/internal';
 import { readMachines } from '@steppe/setup/internal';
 import { errorMessage, type FlagValues } from '@steppe/values';
-import { joinHostPort, unbracketHost } from '@steppe/values/internal';
+import { isSshDestination, joinHostPort, unbracketHost } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { addressesOf, type RegionMachine } from './inventory.js';
 import type { SSH_FLAGS } from './machines.js';

@@ -1,12 +1,11 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { readDrainWarnings, unlessMissing } from '@steppe/api/internal';
-import { isSshDestination } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { retry, withDeadline } from '@steppe/runtime/internal';
 import { savedConnection } from '@steppe/setup';
 import { addressesOf as urlsOf, forgetMachine, preferServer } from '@steppe/setup/internal';
 import { errorMessage, goQuote } from '@steppe/values';
-import { oneLine, unbracketHost, withErrorPrefix } from '@steppe/values/internal';
+import { isSshDestination, oneLine, unbracketHost, withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';

@@ -1,7 +1,6 @@
 import { BUILD } from '@steppe/agent-core';
-import { compareVersionTexts } from '@steppe/domain/internal';
 import { errorMessage, type FlagTable, type FlagValues } from '@steppe/values';
-import { joinHostPort } from '@steppe/values/internal';
+import { compareVersionTexts, joinHostPort } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, UsageError } from '../shared/command.js';

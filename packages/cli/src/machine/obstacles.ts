@@ -1,12 +1,6 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
-import {
-  invalidSettings,
-  newerEtcdRemedy,
-  OLDEST_ETCD,
-  settingsOf,
-  skewedClock,
-  type Problem,
-} from '@steppe/setup/internal';
+import { OLDEST_ETCD } from '@steppe/etcd-members/internal';
+import { invalidSettings, newerEtcdRemedy, settingsOf, skewedClock, type Problem } from '@steppe/setup/internal';
+import { compareVersionTexts } from '@steppe/values/internal';
 import type { MachineFacts } from './machine-facts.js';
 import { isOlderGlibc } from './requirements.js';
 import type { RoleFlags, Roles } from './roles.js';

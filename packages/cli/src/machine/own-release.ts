@@ -1,5 +1,4 @@
 import { BUILD } from '@steppe/agent-core';
-import { compareVersionTexts } from '@steppe/domain/internal';
 import { existsSync, realpathSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
@@ -16,6 +15,7 @@ import {
   type FileTree,
   type Upload,
 } from '#workstation';
+import { compareVersionTexts } from '@steppe/values/internal';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 

@@ -1,5 +1,5 @@
-import { isSshDestination } from '@steppe/domain/internal';
 import { captureProgram, startProgram, type Environment } from '@steppe/runtime/internal';
+import { isSshDestination } from '@steppe/values/internal';
 import type { ChildProcessByStdio } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
 import { createInterface } from 'node:readline';

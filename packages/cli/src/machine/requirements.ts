@@ -1,6 +1,5 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
 import { PROGRAMS_DIR, type Problem } from '@steppe/setup/internal';
-import { formatBytes } from '@steppe/values/internal';
+import { compareVersionTexts, formatBytes } from '@steppe/values/internal';
 import type { MachineFacts } from './machine-facts.js';
 
 const PLATFORMS: ReadonlyMap<string, string> = new Map([

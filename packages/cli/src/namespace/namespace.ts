@@ -1,5 +1,5 @@
 import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api';
-import { encodeNamespace, NAMESPACE_LIMITS_WIRE, parseNamespaceHcl } from '@steppe/domain/internal';
+import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { existsSync } from 'node:fs';
@@ -11,6 +11,7 @@ import { looksLikeFile } from '../shared/named-file.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { readNamed } from '../shared/spec-file.js';
+import { parseNamespaceHcl } from '../specification/parse-namespace-hcl.js';
 
 export const namespaceList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },

@@ -1,6 +1,5 @@
 import type { NodePool } from '@steppe/api';
 import { NODE_POOL_WIRE } from '@steppe/domain';
-import { parseNodePoolHcl } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { orNone } from '../format/cells.js';
@@ -13,6 +12,7 @@ import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
 import { nextPage, PAGE_FLAGS, pageOf } from '../shared/pagination.js';
 import { requireArgument } from '../shared/require-argument.js';
 import { readNamed } from '../shared/spec-file.js';
+import { parseNodePoolHcl } from '../specification/parse-node-pool-hcl.js';
 
 export const nodePoolList = defineCommand({
   flags: {

@@ -1,5 +1,4 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
-import { oneLine } from '@steppe/values/internal';
+import { compareVersionTexts, oneLine } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import type { JobsCheck } from './check-jobs.js';
 import type { AgentCheck } from './check-machine.js';

@@ -1,10 +1,11 @@
 import { VARIABLE_WIRE } from '@steppe/domain';
-import { parseJsonFile, parseVariableHcl, type VariableSpecification } from '@steppe/domain/internal';
+import { parseJsonFile } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
 import { readBytes, readText } from '../shared/read-input.js';
+import { parseVariableHcl, type VariableSpecification } from '../specification/parse-variable-hcl.js';
 
 const SPECIFICATION_FORMATS = ['hcl', 'json'] as const;
 type SpecificationFormat = (typeof SPECIFICATION_FORMATS)[number];

@@ -1,5 +1,5 @@
-import { DYNAMIC_VOLUME_WIRE, parseJsonFile, parseVolumeHcl } from '@steppe/domain/internal';
-import { parseCsiVolumeFile, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
+import { DYNAMIC_VOLUME_WIRE, parseJsonFile } from '@steppe/domain/internal';
+import type { CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { isJsonDocument } from '@steppe/hcl/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
@@ -7,6 +7,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { jsonField } from '../shared/json-field.js';
 import { readText } from '../shared/read-input.js';
 import { requireName, type NamedBody } from '../shared/spec-file.js';
+import { parseCsiVolumeFile } from '../specification/csi-volume-file.js';
+import { parseVolumeHcl } from '../specification/parse-volume-hcl.js';
 
 type VolumeFile =
   | { readonly type: 'csi'; readonly volume: CsiVolumeSpec }

@@ -1,5 +1,5 @@
 import type { Allocation, NodeRegistration, TaskResources } from '@steppe/domain';
-import { coresText } from '@steppe/domain/internal';
+import { coresText } from '@steppe/values/internal';
 import type { TaskDriver } from '../drivers/task-driver.js';
 
 const NO_CORES: readonly number[] = [];

@@ -1,6 +1,6 @@
-import { parseCores } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import { parseCores } from '@steppe/values/internal';
 import { accessSync, constants, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CGROUP_ROOT, isWritten, wordsOf } from './cgroup-files.js';

@@ -1,8 +1,8 @@
 import { afterAll, beforeEach, describe, expect, test } from '@jest/globals';
-import { coresText } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { isAlive } from '@steppe/runtime/internal';
 import { createTempDirectory, eventually, RecordingLogger, skipUnless } from '@steppe/testing';
+import { coresText } from '@steppe/values/internal';
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { rmdir } from 'node:fs/promises';

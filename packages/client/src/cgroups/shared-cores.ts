@@ -1,4 +1,4 @@
-import { coresText } from '@steppe/domain/internal';
+import { coresText } from '@steppe/values/internal';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { sharedCoresDir, type CgroupHierarchy } from './cgroup-plan.js';

@@ -1,6 +1,6 @@
-import { coresText } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { errorMessage } from '@steppe/values';
+import { coresText } from '@steppe/values/internal';
 import type { TaskStart } from '../drivers/task-driver.js';
 import { gapsOf, registerGaps, type IsolationGap } from '../isolation/isolation-gap.js';
 import { hasParent, prepareCgroups } from './cgroup-hierarchy.js';

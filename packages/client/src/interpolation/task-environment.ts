@@ -1,5 +1,5 @@
 import type { Task } from '@steppe/domain';
-import { coresText } from '@steppe/domain/internal';
+import { coresText } from '@steppe/values/internal';
 import type { TaskFolders } from '../alloc-fs/alloc-dirs.js';
 import type { Variables } from '../hooks/allocation-hook.js';
 import { allocVariables, metaVariables, type GroupInput } from './alloc-variables.js';

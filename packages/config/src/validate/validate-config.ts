@@ -1,4 +1,4 @@
-import { parseCores } from '@steppe/domain/internal';
+import { parseCores } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import { isAbsolute } from 'node:path';
 import { configError } from '../errors.js';

@@ -1,4 +1,4 @@
-import { coresText, parseCores } from '@steppe/domain/internal';
+import { coresText, parseCores } from '@steppe/values/internal';
 
 /**
  * The cores to which the agent is confined, such as `0-3`; empty if it may use all.

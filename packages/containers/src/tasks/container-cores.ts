@@ -1,7 +1,7 @@
-import { coresText } from '@steppe/domain/internal';
 import type { Logger } from '@steppe/runtime';
 import { SerialQueue } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { coresText } from '@steppe/values/internal';
 import type { Engine } from '../engine/engine.js';
 import type { EngineHealth } from '../fingerprint/engine-health.js';
 

@@ -16,4 +16,3 @@ export { CSI_CONTROLLER_PLUGIN, CSI_NODE_PLUGIN } from './plugin-instance.js';
 export type { CsiControllerPlugin, CsiNodePlugin } from './plugin-instance.js';
 export { CSI_SNAPSHOTS_WIRE, CSI_VOLUMES_WIRE, REDACTED_MOUNT_FLAGS } from './requests.js';
 export { CSI_TOPOLOGY_WIRE, CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from './volume.js';
-export { parseCsiVolumeFile, type CsiVolumeFile } from './volume-file.js';

@@ -41,11 +41,6 @@ export type EvaluationTrigger =
   | 'failed-follow-up'
   | 'scheduled';
 
-/** Core evaluations have the highest priority. */
-export const CORE_PRIORITY = 32_767;
-/** Namespace of core evaluations. */
-export const CORE_NAMESPACE = '-';
-
 /** A preempted allocation, as it was when the plan was made. */
 const PREEMPTED_ALLOC_WIRE = wireSchema('PreemptedAlloc', {
   id: text('ID'),

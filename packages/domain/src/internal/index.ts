@@ -9,14 +9,11 @@ export { causeMessage, PLACEMENT_CAUSE_WIRE } from '../allocation/placement-caus
 export type { CauseReader, PlacementCause } from '../allocation/placement-cause.js';
 export { redactAllocation, redactEvaluation, withPreemptionNamespaces } from '../allocation/preemption-visibility.js';
 export {
-  CORE_NAMESPACE,
-  CORE_PRIORITY,
   EVALUATION_WIRE,
   isTerminalEvaluation,
   STORED_EVALUATION_WIRE,
 } from '../evaluation/evaluation.js';
 export { DISK_PRESSURE_ATTRIBUTE, DISK_PRESSURE_PREFIX, hasDiskPressure } from '../node/disk-pressure.js';
-export { OLDEST_ETCD } from '../node/oldest-etcd.js';
 export { RESTART_NOTICE } from '../node/planned-restart.js';
 export type { NodeAccess, RestartGrant, RestartLink, RestartLoss } from '../node/planned-restart.js';
 export { isUnheard, UNHEARD_DESCRIPTION } from '../node/unheard-node.js';
@@ -140,14 +137,12 @@ export { NO_USAGE_HISTORY, USAGE_INTERVAL_MS, USAGE_POINTS, UsageRing, usageSlot
 export type { UsageHistory } from '../usage/usage-ring.js';
 export { interpolateClaim, unknownClaimVariables } from '../job/claim-variables.js';
 export type { ClaimVariables } from '../job/claim-variables.js';
-export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity, withVaultIdentity } from '../job/vault-identity.js';
-export { IDENTITY_WIRE } from '../job/identity.js';
+export { DEFAULT_VAULT_IDENTITY, lacksVaultIdentity } from '../job/vault-identity.js';
 export { MAX_IMPORT_BYTES } from '../job/import-limit.js';
 export { decodeNomadJob, type NomadJob } from '../job/nomad-job.js';
 export { isHealthyService, serviceHealth, withoutSpared } from '../service/service-health.js';
 export { volumeStampOf } from '../volume/volume-stamp.js';
 export { STORED_VOLUME_CLAIM_WIRE, VOLUME_CLAIM_WIRE } from '../volume/volume-claim.js';
-export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
 export {
   ADMISSION_PATH,
   CLOSED_PORTS_ATTRIBUTE,
@@ -158,7 +153,6 @@ export {
 export { EVICTION_REFUSAL, isEvictionRefusal } from '../node/eviction-refusal.js';
 export { DEPARTURE_MESSAGE } from '../node/departure.js';
 export { isLocalSource, UPLOAD_DIGEST, uploadDigestOf, uploadDigestsOf } from '../job/uploads.js';
-export { compareVersionTexts, parseVersion, parseVersionRange } from '../values/version.js';
 export { EXTENSION_CHECK } from '../member/extension-check.js';
 export { steppeVersionIn, UNNAMED_VERSION, versionRefusal } from '../member/oldest-peer.js';
 export { INSTALLED_VERSION, VERSION_HEADER } from '../member/installed-version.js';
@@ -205,7 +199,7 @@ export {
   DEFAULT_SCHEDULER_CONFIGURATION,
   SCHEDULER_ALGORITHMS,
 } from '../scheduling/scheduler-configuration.js';
-export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES, SEEN_ADDRESS_ATTRIBUTE } from '../node/machine-addresses.js';
+export { ADDRESSES_ATTRIBUTE, MAX_NODE_ADDRESSES } from '../node/machine-addresses.js';
 export type { AddressChanges } from '../node/machine-addresses.js';
 export {
   listedLabels,
@@ -215,7 +209,6 @@ export {
   privateLabels,
   privatePortsProblem,
 } from '../job/private-ports.js';
-export { isSshDestination } from '../member/ssh-destination.js';
 export { ALLOCATED_RESOURCES_WIRE, allPortsOf, portsOfNetworks, totalsOf } from '../allocation/allocated-resources.js';
 export type { AllocatedResources, ResourceTotals } from '../allocation/allocated-resources.js';
 export {
@@ -232,14 +225,12 @@ export type { GroupDeployment } from '../deployment/deployment.js';
 export { DESIRED_UPDATES_WIRE } from '../evaluation/desired-updates.js';
 export type { DesiredUpdates } from '../evaluation/desired-updates.js';
 export { canonicalReadJob } from '../job/canonical-job.js';
-export { changeProblem } from '../job/checks/changes.js';
 export { problemText } from '../job/checks/problem-text.js';
 export { jobWarnings, warningText } from '../job/checks/warnings.js';
 export type { Affinity, Constraint, Spread } from '../job/constraint.js';
 export { encodeLaunch, nextLaunch } from '../job/cron/next-launch.js';
 export { jobDiffSteps } from '../job/diff/job-diff.js';
 export { splitFlag } from '../job/file/variable-values.js';
-export { jobStatus } from '../job/job-status.js';
 export type { JobStatus } from '../job/job.js';
 export { isLaunchedOnly, PERIODIC_WIRE } from '../job/launches.js';
 export type { DisconnectStrategy, MigrateStrategy, ReschedulePolicy, UpdateStrategy } from '../job/policies.js';
@@ -251,29 +242,21 @@ export type { ServiceCheck } from '../job/service.js';
 export { API_AUDIENCE, DEFAULT_IDENTITY, identitiesOf } from '../job/task-identities.js';
 export { volumeName } from '../job/volumes.js';
 export type { VolumeMount, VolumeRequest } from '../job/volumes.js';
-export { parseNamespaceHcl } from '../namespace/parse-namespace-hcl.js';
-export { coresText, parseCores } from '../node/core-list.js';
 export { ALL_NODE_POOL, BUILT_IN_NODE_POOLS, DEFAULT_NODE_POOL } from '../node/node-pool.js';
 export type { DrainStatus } from '../node/node-status.js';
 export type { DrainRecord, DrainStrategy } from '../node/node.js';
-export { parseNodePoolHcl } from '../node/parse-node-pool-hcl.js';
 export { isNoOp } from '../plan/plan.js';
 export { AUTOPILOT_CONFIGURATION_WIRE, DEFAULT_AUTOPILOT_CONFIGURATION } from '../servers/autopilot-configuration.js';
 export type { AutopilotConfiguration } from '../servers/autopilot-configuration.js';
 export { CONSUL_SERVICE_WIRE, SERVICE_REGISTRATION_WIRE } from '../service/service-registration.js';
 export type { ServiceRegistration } from '../service/service-registration.js';
 export type { StoredService } from '../service/stored-service.js';
-export { isSameDigest, secretDigest } from '../values/secret-digest.js';
-export type { VersionRange } from '../values/version.js';
-export { parseVariableHcl } from '../variable/parse-variable-hcl.js';
-export type { VariableSpecification } from '../variable/parse-variable-hcl.js';
-export { itemsProblem, pathProblem } from '../variable/variable-problems.js';
 export type { VariableItems, VariableLock, VariableMetadata } from '../variable/variable.js';
 export type { DynamicVolume } from '../volume/dynamic-volume.js';
-export { parseVolumeHcl } from '../volume/parse-volume-hcl.js';
 export type { VolumeClaim } from '../volume/volume-claim.js';
 export { encodeAllocation } from '../wire/allocation.js';
 export { encodeTimestamp, GO_ZERO_TIME_MS } from '../wire/timestamp.js';
 export { anyMap, textList, textMap, unixNanoseconds, wireSchema } from '../wire/wire-schema.js';
 export { hostNetworkProblems } from '../job/checks/host-network.js';
 export { parseDuration } from '../job/document/durations.js';
+export { parseStorageSize } from '../values/byte-size.js';

@@ -1,4 +1,4 @@
-import { compareVersionTexts } from '../values/version.js';
+import { compareVersionTexts } from '@steppe/values/internal';
 
 /** The oldest release with which agents and command lines talk. Stored data of older ones still opens. */
 const OLDEST_PEER = '0.6.0';

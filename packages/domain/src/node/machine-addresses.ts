@@ -1,7 +1,5 @@
 /** The addresses on a node's interfaces, separated by commas, without those of bridges and links. */
 export const ADDRESSES_ATTRIBUTE = 'unique.network.addresses';
-/** The public address from which a node has registered. Servers set it, if the node has not named that address. */
-export const SEEN_ADDRESS_ATTRIBUTE = 'unique.network.seen-address';
 /** Nodes are not trusted, and every address costs memory in the kernels of all others. */
 export const MAX_NODE_ADDRESSES = 32;
 

@@ -1,8 +1,8 @@
-import { OLDEST_ETCD } from '@steppe/domain/internal';
 import { accessSync, constants } from 'node:fs';
 import { delimiter, isAbsolute, join } from 'node:path';
 import { readEtcdVersion } from '../supervisor/etcd-version.js';
 import type { EtcdCommand } from '../supervisor/supervisor-messages.js';
+import { OLDEST_ETCD } from '../versions/oldest-etcd.js';
 import { isTooOld } from '../versions/upgrade-rules.js';
 
 /**

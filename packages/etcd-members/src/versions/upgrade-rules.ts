@@ -1,5 +1,6 @@
-import { OLDEST_ETCD, parseVersion } from '@steppe/domain/internal';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
+import { parseVersion } from '@steppe/values/internal';
+import { OLDEST_ETCD } from './oldest-etcd.js';
 import * as v from 'valibot';
 
 export const VERSION_RECORD = fields({

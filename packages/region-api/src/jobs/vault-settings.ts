@@ -1,6 +1,7 @@
 import type { AgentConfig } from '@steppe/config';
 import { vaultIdentitySettings, vaultSettings } from '@steppe/config/internal';
-import { DEFAULT_VAULT_IDENTITY, IDENTITY_WIRE } from '@steppe/domain/internal';
+import { IDENTITY_WIRE } from '@steppe/domain';
+import { DEFAULT_VAULT_IDENTITY } from '@steppe/domain/internal';
 import type { JobSettings } from '@steppe/region';
 
 /** What the server's `vault` block means for jobs. */

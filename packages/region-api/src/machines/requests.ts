@@ -1,7 +1,8 @@
 import { flag, text } from '@steppe/domain';
-import { isSshDestination, wireSchema } from '@steppe/domain/internal';
+import { wireSchema } from '@steppe/domain/internal';
 import { apiError, jsonBody } from '@steppe/http';
 import { decodedBody } from '@steppe/http/internal';
+import { isSshDestination } from '@steppe/values/internal';
 import { MACHINE_REQUEST } from './schemas.js';
 
 const MAX_BYTES = 2_048;

@@ -1,11 +1,11 @@
 import { VARIABLE_WIRE, type Variable } from '@steppe/domain';
-import { itemsProblem, pathProblem } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { variableKey, VARIABLES } from '@steppe/state/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { regionError } from '../errors.js';
 import { requireNamespace } from '../variables/change-variable.js';
 import { openItems, sealItems } from '../variables/items-cipher.js';
+import { itemsProblem, pathProblem } from '../variables/variable-problems.js';
 import { requireKey } from '../workload/active-key.js';
 import type { ObjectKind, PreparedObject } from './object-kind.js';
 

@@ -2,7 +2,6 @@ import { canonicalJob, jobProblems, type Job, type Service } from '@steppe/domai
 import {
   hostNetworkProblems,
   canonicalReadJob,
-  changeProblem,
   DEFAULT_NAMESPACE,
   DEFAULT_NODE_POOL,
   DEFAULT_VAULT_IDENTITY,
@@ -13,7 +12,6 @@ import {
   sameSpecification,
   scalingProblem,
   supportWarnings,
-  withVaultIdentity,
 } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { NODES } from '@steppe/state/internal';
@@ -22,9 +20,11 @@ import { csiVolumeWarnings } from '../csi/job-warnings.js';
 import { regionError } from '../errors.js';
 import { readJob } from '../scheduling/job-rows.js';
 import { schedulerConfiguration } from '../scheduling/scheduling-state-view.js';
+import { changeProblem } from './change-problem.js';
 import type { JobSettings } from './job-settings.js';
 import { hasNodePool } from './node-pools.js';
 import { readNamespace } from './store-job.js';
+import { withVaultIdentity } from './vault-identity.js';
 
 /** Settings of a service that Steppe's own registry does not have. */
 const ONLY_IN_CONSUL: readonly (readonly [key: string, isIn: (service: Service) => boolean])[] = [

@@ -1,6 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import { JOB_WIRE } from '@steppe/domain';
-import { parseNamespaceHcl } from '@steppe/domain/internal';
+import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
 import { jobSpec } from '@steppe/testing';
 import { Launches } from '../testing/launches.js';
 import { Namespaces } from './namespaces.js';
@@ -20,9 +19,11 @@ const WRITE = {
 };
 const TOO_HIGH = 'priority 41 is not allowed in namespace "default", whose max_priority is 40';
 
-const apply = async (text: string) =>
-  new Namespaces({ region: 'global' }, region.state).upsert(parseNamespaceHcl(`name = "default"\n${text}`));
-const limitPriority = () => apply('limits { max_priority = 40 }');
+const apply = async (fields: object) =>
+  new Namespaces({ region: 'global' }, region.state).upsert(
+    NAMESPACE_WIRE.decode({ Name: 'default', ...fields }, 'Namespace'),
+  );
+const limitPriority = () => apply({ Limits: { MaxPriority: 40 } });
 const register = (job: object, group: object = {}, evalPriority = 0) =>
   region.jobs.register(
     JOB_WIRE.decode(
@@ -55,7 +56,7 @@ test.each([
   [60, 50],
   [0, 50],
 ])('with max_priority %i, the priority 0 stands for %i', async (max, priority) => {
-  await apply(`limits { max_priority = ${max} }`);
+  await apply({ Limits: { MaxPriority: max } });
   await register({});
   expect(region.job()?.priority).toBe(priority);
 });
@@ -88,14 +89,14 @@ test.each<[string, object, () => Promise<unknown>]>([
 });
 
 test('allows only the listed static ports', async () => {
-  await apply('limits { static_ports = "5432, 8000-8100" }');
+  await apply({ Limits: { StaticPorts: '5432, 8000-8100' } });
   for (const port of [5_432, 8_000, 8_100]) await register({}, onPort(port));
   for (const port of [5_433, 7_999, 8_101])
     await expect(register({}, onPort(port))).rejects.toThrow(`static port ${port} is not allowed`);
 });
 
 test('finds a static port wherever a job can have one', async () => {
-  await apply('limits { static_ports = "none" }');
+  await apply({ Limits: { StaticPorts: 'none' } });
   await register({}, onPort(0, 'DynamicPorts'));
   for (const group of [
     onPort(80),
@@ -107,34 +108,35 @@ test('finds a static port wherever a job can have one', async () => {
 
 test('a write without limits keeps them, and an empty block lifts them', async () => {
   await limitPriority();
-  await apply('description = "from a client of Nomad"');
+  await apply({ Description: 'from a client of Nomad' });
   await expect(register({ Priority: 41 })).rejects.toThrow(TOO_HIGH);
-  await apply('limits {}');
+  await apply({ Limits: {} });
   await register({ Priority: 100 }, onPort(80));
 });
 
-test.each([
-  'max_priority = -1',
-  ...['', '0', '65536', '9-8', '80-', '1-2-3', '80;81', '80,none'].map((ports) => `static_ports = "${ports}"`),
-])('refuses %s', async (line) => {
-  await expect(apply(`limits { ${line} }`)).rejects.toThrow(`${line.split(' ')[0]} must be`);
+test('refuses a negative max_priority', async () => {
+  await expect(apply({ Limits: { MaxPriority: -1 } })).rejects.toThrow('max_priority must be');
 });
 
-describe.each(['disabled_network_modes = ["host"]', 'enabled_network_modes = ["bridge"]'])('with %s', (rule) => {
+test.each(['', '0', '65536', '9-8', '80-', '1-2-3', '80;81', '80,none'])('refuses static_ports = %j', async (ports) => {
+  await expect(apply({ Limits: { StaticPorts: ports } })).rejects.toThrow('static_ports must be');
+});
+
+describe.each([{ DisabledNetworkModes: ['host'] }, { EnabledNetworkModes: ['bridge'] }])('with %j', (rule) => {
   const BANNED = 'network mode "host", which is not allowed in namespace "default"';
   const inBridge = (mode: string | undefined) => ({
     Networks: [{ Mode: 'bridge' }],
     Tasks: [{ Name: 'main', Driver: 'docker', Config: { image: 'box:1', ...(mode && { network_mode: mode }) } }],
   });
-  beforeEach(() => apply(`capabilities { ${rule} }`));
+  beforeEach(() => apply({ Capabilities: rule }));
 
   test('a group without a network counts as host', async () => {
     await expect(register({})).rejects.toThrow(`${BANNED}: add network { mode = "bridge" }, or `);
-    await apply('');
+    await apply({});
     await register({ ParameterizedJob: {} });
-    await apply(`capabilities { ${rule} }`);
+    await apply({ Capabilities: rule });
     await expect(dispatch(50)).rejects.toThrow(BANNED);
-    await apply('');
+    await apply({});
     await dispatch(50);
   });
 

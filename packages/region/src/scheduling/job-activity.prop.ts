@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { jobStatus } from '@steppe/domain/internal';
 import { CoreScheduler, type CoreState } from '@steppe/scheduler';
 import fc from 'fast-check';
 import { allocationRow, evaluationRow } from '../testing/job-rows-of.js';
 import { RegionFixture } from '../testing/region-fixture.js';
+import { jobStatus } from './job-status.js';
 import { putDesiredAllocations, putEvaluations, putReportedAllocations } from './region-writes.js';
 
 const id = fc.constantFrom('a', 'b', 'c', 'd', 'e');

@@ -1,5 +1,5 @@
 import type { Allocation, Deployment, Evaluation, Job, JobKey } from '@steppe/domain';
-import { isClientTerminal, jobStatus } from '@steppe/domain/internal';
+import { isClientTerminal } from '@steppe/domain/internal';
 import { isDisplaced } from '@steppe/scheduler/internal';
 import { EVALUATIONS, JOB_VERSIONS, JOBS, type JobRow, type StateReader, type StateTransaction } from '@steppe/state';
 import {
@@ -18,6 +18,7 @@ import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { deleteClaimsOfJob } from '../volumes/volume-claims.js';
 import { deleteAllocations } from './allocation-deletes.js';
 import { activeDeployments, anyLiveAllocation, mostOpenEvaluation } from './job-activity.js';
+import { jobStatus } from './job-status.js';
 import { versionsToDrop } from './kept-versions.js';
 import { deleteScalingEvents } from './scaling-events.js';
 import { keptMarks, markVersion, withMarks } from './version-marks.js';

@@ -1,8 +1,6 @@
 import type { Variable, VariableKey } from '@steppe/domain';
 import {
   DEFAULT_NAMESPACE,
-  itemsProblem,
-  pathProblem,
   type VariableItems,
   type VariableLock,
   type VariableMetadata,
@@ -14,6 +12,7 @@ import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
 import { waitForFirstKey, requireKey } from '../workload/active-key.js';
 import { openItems, sealItems } from './items-cipher.js';
+import { itemsProblem, pathProblem } from './variable-problems.js';
 
 /** Why a conditional write was rejected. */
 export type VariableObstacle =

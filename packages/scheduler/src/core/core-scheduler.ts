@@ -1,5 +1,4 @@
 import { newEvaluation, type Evaluation, type Job, type JobKey } from '@steppe/domain';
-import { CORE_NAMESPACE, CORE_PRIORITY } from '@steppe/domain/internal';
 import { TimeSlicer, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import type { SchedulerContribution } from '../worker/scheduler-contribution.js';
@@ -12,6 +11,11 @@ import {
   type Cutoffs,
 } from './collectable.js';
 import type { CoreLookup, CoreState } from './core-state.js';
+
+/** Core evaluations have the highest priority. */
+const CORE_PRIORITY = 32_767;
+/** Core evaluations belong to no namespace. */
+const CORE_NAMESPACE = '-';
 
 /** Region state as the core scheduler needs it. The leader performs the deletions. */
 export interface CoreStore {

@@ -1,6 +1,6 @@
 import type { Node } from '@steppe/domain';
-import { parseVersion, parseVersionRange, type VersionRange } from '@steppe/domain/internal';
 import { compilePattern, type TextPattern } from '@steppe/values';
+import { parseVersion, parseVersionRange, type VersionRange } from '@steppe/values/internal';
 import { resolveTarget } from './target.js';
 
 /** The operands and the operator of a constraint or affinity. */

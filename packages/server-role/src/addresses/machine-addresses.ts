@@ -6,10 +6,12 @@ import {
   OUTER_ADDRESS_ATTRIBUTE,
   OUTER_ADDRESS_TAG,
   INNER_ADDRESS_TAG,
-  SEEN_ADDRESS_ATTRIBUTE,
 } from '@steppe/domain/internal';
 import { fitRegistration } from '@steppe/domain/schema/internal';
 import { isPrivateAddress } from '@steppe/values/internal';
+
+/** The public address from which a node has registered. Servers set it, if the node has not named that address. */
+const SEEN_ADDRESS_ATTRIBUTE = 'unique.network.seen-address';
 
 /** Most addresses are named twice or more. */
 const MAX_CANDIDATES = 4 * MAX_NODE_ADDRESSES;

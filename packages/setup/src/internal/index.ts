@@ -21,7 +21,6 @@ export { commandLine, evictionRemedy } from '../plan/advice.js';
 export { decodeRegionKeys } from '../restore/backup.js';
 export type { BackedUpUpload, Backup } from '../restore/backup.js';
 export { versionInHealth } from '../steps/running-versions.js';
-export { OLDEST_ETCD } from '@steppe/domain/internal';
 export { newerEtcdRemedy } from '../plan/etcd-remedy.js';
 export { findUnfinishedCommand, layoutOf } from '../plan/layout.js';
 export type { Layout } from '../plan/layout.js';

@@ -1,5 +1,5 @@
-import { compareVersionTexts } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
+import { compareVersionTexts } from '@steppe/values/internal';
 import { join } from 'node:path';
 import { findQuorumProblem, ONLY_TWO } from '../cluster/quorum.js';
 import { parseServers } from '../connection/saved-connection.js';

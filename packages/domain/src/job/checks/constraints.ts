@@ -1,5 +1,5 @@
 import { goQuote, patternOrProblem } from '@steppe/values';
-import { parseVersionRange } from '../../values/version.js';
+import { parseVersionRange } from '@steppe/values/internal';
 import type { Affinity, Constraint, Spread } from '../constraint.js';
 import { unsignedProblem } from './numbers.js';
 import { partProblems, repeatedNames } from './problem-text.js';

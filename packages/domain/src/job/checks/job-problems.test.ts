@@ -3,7 +3,6 @@ import { groupSpec, inBoundedTime, inLinearTime, jobSpec, taskSpec } from '@step
 import { NAMESPACE_WIRE } from '../../namespace/namespace.js';
 import { canonicalJob } from '../canonical-job.js';
 import { JOB_WIRE, type Job } from '../job.js';
-import { changeProblem } from './changes.js';
 import { jobProblems, type JobLimits } from './job-problems.js';
 import type { JobContext } from './job-context.js';
 
@@ -191,23 +190,6 @@ describe('requirements of a server', () => {
     expect(problems(job)).toEqual(['Vault "default" not enabled but used in the job']);
     expect(problems(job, { hasVault: true })).toEqual([]);
   });
-});
-
-test.each<[object, object, string | undefined]>([
-  [{}, { Priority: 60 }, undefined],
-  [{}, { Type: 'batch' }, 'cannot update job from type "service" to "batch"'],
-  [
-    { Type: 'batch' },
-    { Type: 'batch', Periodic: { Spec: '@daily' } },
-    'cannot update non-periodic job to being periodic',
-  ],
-  [
-    { Type: 'batch', ParameterizedJob: {} },
-    { Type: 'batch' },
-    'cannot update parameterized job to being non-parameterized',
-  ],
-])('updating a job from %j to %j: %s', (before, after, problem) => {
-  expect(changeProblem(jobOf(after), jobOf(before))).toBe(problem);
 });
 
 test('checks long lists in linear time', () => {

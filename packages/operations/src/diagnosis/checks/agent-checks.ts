@@ -1,6 +1,7 @@
-import { INSTALLED_VERSION, compareVersionTexts, steppeVersionIn, versionRefusal } from '@steppe/domain/internal';
+import { INSTALLED_VERSION, steppeVersionIn, versionRefusal } from '@steppe/domain/internal';
 import { offsetBetween } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
+import { compareVersionTexts } from '@steppe/values/internal';
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { nodeSubject } from '../facts/region-facts.js';

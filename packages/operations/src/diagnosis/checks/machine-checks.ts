@@ -1,7 +1,8 @@
 import { BUILD } from '@steppe/agent-core';
 import { shellWord } from '@steppe/command-line';
-import { compareVersionTexts, versionRefusal } from '@steppe/domain/internal';
+import { versionRefusal } from '@steppe/domain/internal';
 import { commandLine } from '@steppe/setup/internal';
+import { compareVersionTexts } from '@steppe/values/internal';
 import { valueOf } from '../facts/fact.js';
 import { hasCode } from '../facts/health-codes.js';
 import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';

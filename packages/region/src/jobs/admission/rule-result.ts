@@ -1,8 +1,9 @@
 import { JOB_WIRE, type Job } from '@steppe/domain';
-import { changeProblem, jobSizeProblem } from '@steppe/domain/internal';
+import { jobSizeProblem } from '@steppe/domain/internal';
 import type { AdmissionResult } from '@steppe/extension';
 import { encodeJson, errorMessage } from '@steppe/values';
 import { jsonProblem } from '@steppe/values/internal';
+import { changeProblem } from '../change-problem.js';
 
 /** The fields of a job that are not part of its specification. */
 const SERVER_FIELDS = [

@@ -1,7 +1,7 @@
+import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { parseHcl1 } from '@steppe/hcl';
 import { syntaxError } from '@steppe/hcl/internal';
-import { readBlock, type BlockRule } from '../specification/block-reader.js';
-import { NAMESPACE_WIRE, type Namespace } from './namespace.js';
+import { readBlock, type BlockRule } from './block-reader.js';
 
 const NAMESPACE_RULE: BlockRule = {
   keys: {

@@ -1,5 +1,5 @@
 import { parseHcl1 } from '@steppe/hcl';
-import { readBlock, type BlockRule } from '../specification/block-reader.js';
+import { readBlock, type BlockRule } from './block-reader.js';
 
 const VARIABLE_RULE: BlockRule = {
   keys: {

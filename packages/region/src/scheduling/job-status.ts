@@ -1,8 +1,11 @@
-import { isTerminalAllocation, type Allocation } from '../allocation/allocation.js';
-import { isActiveDeployment, type Deployment } from '../deployment/deployment.js';
-import { isTerminalEvaluation, type Evaluation } from '../evaluation/evaluation.js';
-import type { Job, JobStatus } from './job.js';
-import { isLaunchedOnly } from './launches.js';
+import type { Allocation, Deployment, Evaluation, Job } from '@steppe/domain';
+import {
+  isTerminalAllocation,
+  isActiveDeployment,
+  isTerminalEvaluation,
+  type JobStatus,
+  isLaunchedOnly,
+} from '@steppe/domain/internal';
 
 /** Status of a job, derived from its deployments, allocations and evaluations. */
 export function jobStatus(

@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
-import { parseNodePoolHcl } from '../node/parse-node-pool-hcl.js';
 import { parseNamespaceHcl } from './parse-namespace-hcl.js';
+import { parseNodePoolHcl } from './parse-node-pool-hcl.js';
 
 describe('namespaces', () => {
   test('are read with all supported fields', () => {

@@ -1,5 +1,5 @@
+import type { Job } from '@steppe/domain';
 import { goQuote } from '@steppe/values';
-import type { Job } from '../job.js';
 
 /** Why a job cannot replace the existing one with its name; `undefined` if it can. */
 export function changeProblem(job: Job, existing: Job): string | undefined {

@@ -1,9 +1,9 @@
+import { CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { parseHcl1, type Hcl1Object } from '@steppe/hcl';
 import { syntaxError, type Hcl1SyntaxDetail } from '@steppe/hcl/internal';
 import { goQuote, isSteppeError } from '@steppe/values';
-import { readBlock, type BlockRule, type JsonBlock } from '../specification/block-reader.js';
-import { textKey, VOLUME_RULE } from '../volume/volume-rule.js';
-import { CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from './volume.js';
+import { readBlock, type BlockRule, type JsonBlock } from './block-reader.js';
+import { textKey, VOLUME_RULE } from './volume-rule.js';
 
 export interface CsiVolumeFile {
   readonly volume: CsiVolumeSpec;

@@ -1,7 +1,7 @@
+import { parseStorageSize } from '@steppe/domain/internal';
 import type { Hcl1Entry, Hcl1Value, Position } from '@steppe/hcl';
 import { syntaxError } from '@steppe/hcl/internal';
 import { goQuote, parseGoDuration } from '@steppe/values';
-import { parseStorageSize } from '../values/byte-size.js';
 
 /** Types of values in a block. */
 export type ValueKind = 'text' | 'integer' | 'flag' | 'duration' | 'size' | 'textList' | 'textMap' | 'any';

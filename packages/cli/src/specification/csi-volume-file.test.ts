@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { parseCsiVolumeFile } from './volume-file.js';
+import { parseCsiVolumeFile } from './csi-volume-file.js';
 
 const parse = (body: string) => parseCsiVolumeFile(`type = "csi"\n${body}`);
 

@@ -1,7 +1,7 @@
+import { parseByteSize } from '@steppe/domain';
+import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from '@steppe/domain/internal';
 import { parseHcl1 } from '@steppe/hcl';
-import { readBlock, type BlockRule, type JsonBlock } from '../specification/block-reader.js';
-import { parseByteSize } from '../values/byte-size.js';
-import { DYNAMIC_VOLUME_WIRE, type DynamicVolume } from './dynamic-volume.js';
+import { readBlock, type BlockRule, type JsonBlock } from './block-reader.js';
 import { textKey, VOLUME_RULE } from './volume-rule.js';
 
 const RULE: BlockRule = {

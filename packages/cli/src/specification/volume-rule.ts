@@ -1,4 +1,4 @@
-import type { BlockRule } from '../specification/block-reader.js';
+import type { BlockRule } from './block-reader.js';
 
 export const textKey = (json: string) => ({ json, kind: 'text' }) as const;
 

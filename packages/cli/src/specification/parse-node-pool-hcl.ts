@@ -1,7 +1,7 @@
+import { NODE_POOL_WIRE, type NodePool } from '@steppe/domain';
 import { parseHcl1 } from '@steppe/hcl';
 import { syntaxError } from '@steppe/hcl/internal';
-import { readBlock, type BlockRule } from '../specification/block-reader.js';
-import { NODE_POOL_WIRE, type NodePool } from './node-pool.js';
+import { readBlock, type BlockRule } from './block-reader.js';
 
 const NODE_POOL_RULE: BlockRule = {
   keys: {

@@ -1,10 +1,11 @@
 import { describe, expect, test } from '@jest/globals';
-import type { Allocation } from '../allocation/allocation.js';
+import { JOB_WIRE, type Allocation } from '@steppe/domain';
 import { jobStatus } from './job-status.js';
-import { PARAMETERIZED_WIRE, PERIODIC_WIRE } from './launches.js';
 
 type Alloc = Pick<Allocation, 'desiredStatus' | 'clientStatus'>;
 const alloc = (desiredStatus: string, clientStatus: string): Alloc => ({ desiredStatus, clientStatus });
+
+const { periodic, parameterized } = JOB_WIRE.decode({ Periodic: {}, ParameterizedJob: {} }, 'Job');
 
 describe('jobStatus', () => {
   test.each<[string, { type?: string; stop?: boolean; allocs?: Alloc[]; evals?: string[] }, string]>([
@@ -38,7 +39,7 @@ describe('jobStatus', () => {
     expect(jobStatus(job, [], [{ status: 'complete' }], [{ status: 'failed' }])).toBe('dead');
   });
 
-  test.each([{ periodic: PERIODIC_WIRE.empty }, { parameterized: PARAMETERIZED_WIRE.empty }])(
+  test.each([{ periodic }, { parameterized }])(
     'is running until stopped for a job that is only launched: %j',
     (launches) => {
       expect(jobStatus({ type: 'batch', stop: false, ...launches }, [], [])).toBe('running');

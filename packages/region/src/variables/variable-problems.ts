@@ -1,5 +1,5 @@
+import type { VariableItems } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
-import type { VariableItems } from './variable.js';
 
 const PATH = /^[a-zA-Z0-9\-_~/]{1,128}$/;
 const MAX_BYTES = 65_536;
