@@ -99,7 +99,7 @@ describe.each([
     const from = log.hub.nextSequence;
     log.logger.info(`${'x'.repeat(70_000)} needle`);
     const report = new RegExp(
-      `^\\[WARN\\] Monitor dropped 1 .* from=${from} to=${from} reason="too long to be searched`,
+      `^\\[WARN\\] Monitor may have dropped .* from=${from} to=${from} reason="too long to be searched`,
     );
     for (const more of ['', '&tail=1']) expect(await search('needle|pin', more)).toMatch(report);
     await eventually(() => expect(live.text).toContain(`{"@gap":{"from":${from},"lost":1,"reason":"too long`));
@@ -130,6 +130,25 @@ describe.each([
       expect((await response.text()).match(/last words/g)).toHaveLength(600);
     },
   );
+
+  test.each(['AT&T <b>', 'a\tb', 'say "C:\\temp"'])('grep finds %j as it was logged, at any depth', async (text) => {
+    log.logger.info('flat', { text });
+    log.logger.info('nested', { order: { text } });
+    const found = await (await fetch(`${url}?follow=false&grep=${encodeURIComponent(text)}`)).text();
+    expect(found).toMatch(/flat.*\n.*nested/);
+  });
+
+  test('a record that is larger than the history becomes a gap, and displaces no other', async () => {
+    for (const text of ['before', 'x'.repeat(200_000), 'after']) log.logger.info(text, { n: 1 });
+    expect(await (await fetch(`${url}?follow=false`)).text()).toMatch(
+      /before: n=1\n.*dropped 1 logs.*\n.*after: n=1\n$/,
+    );
+  });
+
+  test('the numbers between two runs are not counted as lost records', async () => {
+    const text = await (await fetch(`${url}?follow=false&since=seq:5`)).text();
+    expect(text).toMatch(/^\[WARN\] Monitor may have dropped logs .*earlier run/);
+  });
 
   test('close ends the streams, also that of a stalled reader, and refuses new ones', async () => {
     const [idle] = [await open('level=error'), await open('format=ndjson')];

@@ -26,13 +26,32 @@ describe('profileTable', () => {
       [
         'cpu: 1s over 2s, 3 of 3 functions',
         'Flat   Flat%  Cum    Cum%   Function',
-        '750ms  75.0%  750ms  75.0%  hot src/a.ts',
+        '750ms  75.0%  750ms  75.0%  hot src/a.ts:1',
         '250ms  25.0%  250ms  25.0%  (garbage collector)',
-        '0s     0.0%   750ms  75.0%  serve src/b.ts',
+        '0s     0.0%   750ms  75.0%  serve src/b.ts:1',
         '',
       ].join('\n'),
     );
     expect(profileTable(PROFILE, 1)).toMatch(/^cpu: 1s over 2s, 1 of 3 functions\nFlat .*\n750ms .*\n$/);
+  });
+
+  test('prints the comments, which say what was not recorded', () => {
+    expect(profileTable({ ...PROFILE, comments: ['few\nsamples'] }, 1)).toMatch(/^# few.{1,2}samples\ncpu: /);
+  });
+
+  test('lists a stall under the caller of Node.js, and a pending step before larger groups', () => {
+    const [inNode, guilty] = [frame('execSync', 'node:child_process'), frame('sign', 'src/a.ts')];
+    const stall = { stack: [inNode, guilty], values: [1e9], labels: { thread: 'main' } };
+    const block = { ...PROFILE, sampleTypes: [{ type: 'delay', unit: 'nanoseconds' }], samples: [stall, stall] };
+    expect(profileTable(block, 1)).toBe(
+      'delay: 2s, 1 of 1 places\nDelay  Thread  Place\n2s     main    sign src/a.ts:1\n',
+    );
+    const samples = [
+      { stack: [frame('poll', 'src/b.ts')], values: [9], labels: { kind: 'resource', state: 'interval' } },
+      { stack: [guilty], values: [1], labels: { kind: 'step', state: 'starting' } },
+    ];
+    const work = { ...PROFILE, sampleTypes: [{ type: 'goroutine', unit: 'count' }], samples };
+    expect(profileTable(work, 1)).toMatch(/^goroutine: 10, 1 of 2 places\n.*\n1 +starting +sign src\/a.ts:1\n$/);
   });
 
   test('formats sizes and counts, and prints one line for an empty profile', () => {
@@ -40,7 +59,7 @@ describe('profileTable', () => {
     const samples = [{ stack: [frame('keep', 'src/a.ts')], values: [3_000_000] }];
     expect(profileTable({ ...bytes, samples }, 1)).toMatch(/^inuse_space: 2\.9 MiB, 1 of 1 functions\n.*\n2\.9 MiB /);
     const counts = { ...bytes, sampleTypes: [{ type: 'goroutine', unit: 'count' }] };
-    expect(profileTable({ ...counts, samples: [] }, 5)).toBe('goroutine: 0, 0 of 0 functions\n');
+    expect(profileTable({ ...counts, samples: [] }, 5)).toBe('goroutine: 0, 0 of 0 places\n');
   });
 });
 
@@ -55,7 +74,7 @@ describe('growthTable', () => {
         'cpu: 1s and -50ms, 2 of 3 functions',
         'Growth  Growth%  Cum     Function',
         '-250ms  -25.0%   -250ms  (garbage collector)',
-        '+200ms  20.0%    +200ms  hot src/a.ts',
+        '+200ms  20.0%    +200ms  hot src/a.ts:1',
         '',
       ].join('\n'),
     );

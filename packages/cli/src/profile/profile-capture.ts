@@ -2,7 +2,7 @@ import type { ApiClient, RequestParameters } from '@steppe/api';
 import { decodePprof, formatProfile, PROFILE_FORMATS, type ProfileFormat } from '@steppe/profiling';
 import { parseProfileFormat } from '@steppe/profiling/internal';
 import { errorMessage, goQuote, parseGoDuration } from '@steppe/values';
-import { oneLine, withErrorPrefix } from '@steppe/values/internal';
+import { withErrorPrefix } from '@steppe/values/internal';
 import { profileTable } from '../format/profile-table.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
@@ -139,8 +139,7 @@ function saveTaskStacks(
     writeOut(`Profiling ${subject} of task ${goQuote(task)} in allocation ${alloc.ID.slice(0, 8)} for ${seconds}s\n`);
     const query = { id: alloc.ID, ...inNamespace(alloc.Namespace), task, kind, seconds };
     const bytes = await readProfile(client, '/v1/client/allocation/{id}/profile', query);
-    const { durationMs, comments } = decodePprof(bytes);
-    for (const comment of comments) if (comment.startsWith('The task ')) writeOut(`${oneLine(comment)}\n`);
+    const { durationMs } = decodePprof(bytes);
     if (durationMs < Number(seconds) * 1_000) {
       writeOut('The capture ended early, to stay within the limits on its size and on the memory of the task\n');
     }

@@ -71,6 +71,7 @@ async function readGraph(file: string): Promise<HeapGraph> {
     throw new Error(fileProblem(file, error), { cause: error });
   });
   try {
+    if ((await handle.stat()).isDirectory()) throw new Error('it is a directory');
     return new HeapGraph((buffer) => readSync(handle.fd, buffer));
   } finally {
     await handle.close();

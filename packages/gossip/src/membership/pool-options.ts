@@ -6,8 +6,8 @@ import { KEY_BYTES, KeyringFile, noKeyStorage } from '../keyring/key-storage.js'
 import type { KeyGuard, LocalKeyring } from '../keyring/local-keyring.js';
 import { openLocalKeyring } from '../keyring/open-local-keyring.js';
 import { MAX_NAME_BYTES } from '../memberlist/node-states.js';
-import type { MemberlistTiming } from '../memberlist/options.js';
-import type { SerfTiming } from '../serf/options.js';
+import { LAN_TIMING, type MemberlistTiming } from '../memberlist/options.js';
+import { SERF_TIMING, type SerfTiming } from '../serf/options.js';
 import type { MemberGuard } from '../serf/serf-delegate.js';
 import type { Resolver } from './resolver.js';
 
@@ -112,6 +112,8 @@ export const DEFAULT_HOST = '127.0.0.1';
 /** @throws RangeError or TypeError */
 export function checkPoolOptions(options: GossipPoolOptions): void {
   checkOptions('createMember', options, OPTION_KINDS);
+  const unknown = Object.keys(options.timing ?? {}).find((key) => !(key in LAN_TIMING || key in SERF_TIMING));
+  if (unknown !== undefined) throw new TypeError(`createMember: timing has no setting ${unknown}`);
   const { name, host = DEFAULT_HOST, advertiseHost, waitForSeedMs = 0 } = options;
   if (name !== undefined && (name === '' || Buffer.byteLength(name) > MAX_NAME_BYTES))
     throw new RangeError(`name must have 1 to ${MAX_NAME_BYTES} bytes`);

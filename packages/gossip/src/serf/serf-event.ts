@@ -38,9 +38,9 @@ export interface QueryEvent {
 }
 
 /** A report of lost user events. */
-export interface EventLoss {
+export type EventLoss = {
   /** Number of events that are known to be lost since the last report; 0 if a loss is only possible. */
   readonly count: number;
-}
+};
 
 export type SerfEvent = MemberEvent | UserEvent | QueryEvent;

@@ -90,4 +90,6 @@ function framedItems(plain: boolean, json: boolean, deps: FrameWriterDeps): Item
 
 /** The monitor's line for dropped records, with their sequence numbers. */
 export const gapLine = ({ from, to, lost, reason }: Omit<FeedGap, 'kind'>): string =>
-  `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}${reason === undefined ? '' : textField('reason', reason)}\n`;
+  reason === undefined
+    ? `[WARN] Monitor dropped ${lost} logs during monitor request: from=${from} to=${to}\n`
+    : `[WARN] Monitor may have dropped logs during monitor request: from=${from} to=${to}${textField('reason', reason)}\n`;

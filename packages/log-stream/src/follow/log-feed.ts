@@ -44,6 +44,7 @@ export interface FeedDeps {
 
 /** Maximum number of items per batch. */
 const BATCH = 256;
+const EARLIER_RUN = 'records of an earlier run were lost in a crash, or have been deleted';
 const UNSEARCHED = 'too long to be searched to its end with this pattern; use a shorter one, or a plain string';
 
 /**
@@ -166,8 +167,12 @@ export class LogFeed {
 
   #gaps(range: SequenceRange): readonly FeedGap[] {
     if (range.from > range.to) return [];
-    const missing = this.#deps.history?.unkept(range) ?? [range];
-    return missing.map(({ from, to }) => ({ kind: 'gap', from, to, lost: to - from + 1 }));
+    const { history } = this.#deps;
+    return (history?.unkept(range) ?? [range]).map(({ from, to }) => {
+      const gap = { kind: 'gap', from, to, lost: to - from + 1 } as const;
+      // Each run skips numbers at its start, so the size of this range is no count of records.
+      return from < (history?.firstSequence ?? 0) ? { ...gap, reason: EARLIER_RUN } : gap;
+    });
   }
 
   #itemOf(stored: StoredRecord): FeedItem | undefined {

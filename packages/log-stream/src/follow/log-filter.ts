@@ -105,10 +105,20 @@ function hasMember(parent: unknown, path: string, text: string): boolean {
   });
 }
 
-/** A text line escapes the quotes of a value, which a reader searches for as they were logged. */
+const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\\': '\\' };
+
+/** A line escapes the quotes and control characters of values, which a reader searches for as they were logged. */
 function searchedTexts(record: PublishedRecord): readonly string[] {
   const text = contentOf(record.line({ json: false, location: false }));
-  return text.includes('\\"') ? [text, text.replaceAll('\\"', '"')] : [text];
+  if (!text.includes('\\')) return [text];
+  const unquoted = text.replaceAll('\\"', '"');
+  // Nested objects are printed as JSON, which has further escapes.
+  const decoded = unquoted.replaceAll(
+    /\\(?:u([\da-f]{4})|([nrt"\\]))/g,
+    (_, code: string | undefined, letter: string) =>
+      code === undefined ? (ESCAPED[letter] ?? '"') : String.fromCharCode(Number.parseInt(code, 16)),
+  );
+  return [...new Set([text, unquoted, decoded])];
 }
 
 function matchesText(pattern: TextPattern, record: PublishedRecord): boolean | 'unknown' {

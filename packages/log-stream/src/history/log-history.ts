@@ -14,6 +14,8 @@ export interface SequenceRange {
  * records.
  */
 export interface LogHistory {
+  /** The first sequence number of this run. Default: there was no earlier run. */
+  readonly firstSequence?: number;
   /**
    * Reads records from sequence number `from` up to the newest one at the time of the call, oldest first. Yields
    * batches, so that other work can run in between. Ends early when the signal aborts.

@@ -45,7 +45,9 @@ export class MemoryRing implements RecordSink, LogHistory {
       this.#blocks.push((block = new RecordBlock(this.#deleted)));
       this.#deleted = undefined;
     }
-    this.#bytes += block.add(published.sequence, FormattedRecord.listedOf(published));
+    // A record that is larger than the ring is left out, because it would only displace all others.
+    this.#bytes += block.add(published.sequence, FormattedRecord.listedOf(published), this.#options.maxBytes);
+    if (block.length === 0) this.#blocks.pop();
     // Only whole blocks free memory, and readers forget for themselves.
     if (block.isFull) this.#forget();
   }

@@ -68,10 +68,19 @@ export class RecordBlock {
     return this.#index[3 * n + 2] ?? 0;
   }
 
-  /** Keeps objects in their printed form, because they may change later. @returns the size of the record */
-  add(sequence: number, { level, time, name, message, ofLogger, list, values, callSite }: ListedRecord): number {
+  /**
+   * Keeps objects in their printed form, because they may change later.
+   * @returns the size of the record; 0 if it was left out because it is larger than `maxSize`
+   */
+  add(sequence: number, record: ListedRecord, maxSize = Number.POSITIVE_INFINITY): number {
+    const { level, time, name, message, ofLogger, list, values, callSite } = record;
     const caller = callSite?.position;
     const before = this.#size;
+    const cells = this.#count;
+    const texts = this.#texts.length;
+    const keys = this.#keys.length;
+    const lastName = this.#name;
+    const lastMessage = this.#message;
     const fields = ofLogger.fields.length + values.length;
     this.#reserve(this.#count + RECORD_CELLS + FIELD_CELLS * fields);
     this.#size += RECORD_SIZE + FIELD_SIZE * fields + list.characters;
@@ -84,6 +93,11 @@ export class RecordBlock {
     if (ofLogger === this.#ofLogger) this.#size += this.#loggerSize;
     else this.#addLogger(ofLogger);
     for (let n = 0; n < values.length; n += 1) this.#addValue(values[n]);
+    if (this.#size - before > maxSize) {
+      [this.#size, this.#count, this.#texts.length, this.#keys.length] = [before, cells, texts, keys];
+      [this.#name, this.#message, this.#ofLogger] = [lastName, lastMessage, undefined];
+      return 0;
+    }
     this.#keys.push(list.keys);
     const at = 3 * this.length++;
     this.#index[at] = sequence;

@@ -35,7 +35,7 @@ export interface FeedGap {
   readonly to: number;
   /** Number of them that matched the reader's filter; an upper bound if some could not be checked. */
   readonly lost: number;
-  /** Why the filter has skipped them. Default: they were lost. */
+  /** Why it is not known whether the range had records that match. Default: they were lost. */
   readonly reason?: string;
 }
 

@@ -261,3 +261,16 @@ test.each(['://a:', '://', 'a', '?password', 'a='])('many %s take linear time', 
     logger.info(text, { options: { text, callback } });
   });
 });
+
+test('the keys of Steppe and pairs in the style of Go are redacted', () => {
+  const lines: string[] = [];
+  const { logger } = createLogStream({ output: { write: (line) => lines.push(line) } });
+  logger.info('m', {
+    encryptKey: 'hidden',
+    gossip: { encrypt: 'hidden' },
+    env: [{ Name: 'DB_PASSWORD', Value: 'hidden' }],
+  });
+  logger.info('m', { Key: 'token', Value: 'hidden' });
+  expect(lines.join('')).not.toContain('hidden');
+  expect(lines).toHaveLength(2);
+});

@@ -52,9 +52,9 @@ describe('topFunctions', () => {
       unit: 'nanoseconds',
       total: 65,
       functions: [
-        { functionName: 'hot', file: 'src/a.ts', flat: 50, cumulative: 50 },
-        { functionName: 'serve', file: 'src/b.ts', flat: 10, cumulative: 45 },
-        { functionName: 'r', file: 'src/a.ts', flat: 5, cumulative: 5 },
+        { functionName: 'hot', file: 'src/a.ts', line: 7, flat: 50, cumulative: 50 },
+        { functionName: 'serve', file: 'src/b.ts', line: 2, flat: 10, cumulative: 45 },
+        { functionName: 'r', file: 'src/a.ts', line: 1, flat: 5, cumulative: 5 },
       ],
     });
   });

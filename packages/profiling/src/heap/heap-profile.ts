@@ -9,6 +9,7 @@ import type { StackProfile, StackSample } from '../stack/stack-profile.js';
 import { textRecords } from '../stack/text-records.js';
 import { HEAP_INTERVAL_BYTES, type HeapReading, type HeapSampler } from './heap-sampler.js';
 import { heapSamples, type SampledHeap } from './heap-samples.js';
+import { snapshotResidueBytes } from './heap-snapshot.js';
 import { memoryParts, readThreadHeaps } from './memory-parts.js';
 
 export interface HeapProfileDeps {
@@ -60,7 +61,7 @@ export class HeapProfile implements ProfileContribution {
     const live = heapSamples(reading.profile, HEAP_INTERVAL_BYTES, positions);
     const samples = live.map(({ stack, values }) => ({ stack, values: [...values, ...values] }));
     const usage = process.memoryUsage();
-    const parts = memoryParts(usage, totalOf(live, 1), threadHeaps);
+    const parts = memoryParts(usage, totalOf(live, 1), threadHeaps, snapshotResidueBytes());
     const silent = threadHeaps.filter((bytes) => bytes === undefined).length;
     const all = [['sampled heap', totalOf(live, 1)] as const, ...parts];
     const comments = [

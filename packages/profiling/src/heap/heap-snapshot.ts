@@ -39,6 +39,11 @@ const LARGE_OBJECT_BYTES = 128 * 1_024;
 /** The type of tmpfs, whose files take memory. */
 const TMPFS = 0x01_02_19_94;
 
+let residueBytes = 0;
+
+/** How much snapshots have enlarged this process. V8 frees its working memory, but the C library keeps much of it for reuse. */
+export const snapshotResidueBytes = (): number => residueBytes;
+
 export interface HeapSnapshotsDeps {
   readonly sampler: Pick<HeapSampler, 'read'>;
   readonly freeMemory?: () => Promise<number>;
@@ -47,11 +52,11 @@ export interface HeapSnapshotsDeps {
 
 /** Takes heap snapshots of this thread, one at a time, and only if the process can afford them. */
 export class HeapSnapshots {
-  readonly #deps: Required<HeapSnapshotsDeps>;
+  readonly #deps: HeapSnapshotsDeps;
   #isRunning = false;
 
   constructor(deps: HeapSnapshotsDeps) {
-    this.#deps = { freeMemory: readFreeMemory, write: (path) => writeHeapSnapshot(path), ...deps };
+    this.#deps = deps;
   }
 
   /** @param signal - aborts with that of the options, and when the profiler closes */
@@ -107,20 +112,31 @@ export class HeapSnapshots {
     };
     const { type, bavail, bsize } = await statfs(directory);
     const remedy = 'raise the limit of the process or free memory, take it earlier in a leak, or use the heap profile';
-    requireFree('memory', memoryBytes + (type === TMPFS ? fileBytes : 0), await this.#deps.freeMemory(), remedy);
+    requireFree(
+      'memory',
+      memoryBytes + (type === TMPFS ? fileBytes : 0),
+      await (this.#deps.freeMemory ?? readFreeMemory)(),
+      remedy,
+    );
     requireFree(`space in ${directory}`, fileBytes, bavail * bsize, 'free some space there');
   }
 }
 
 /** The stall that a snapshot causes is reported under this function's name. */
-async function pauseForHeapSnapshot(write: (path: string) => void, path: string, signal: AbortSignal): Promise<void> {
+async function pauseForHeapSnapshot(
+  write: HeapSnapshotsDeps['write'],
+  path: string,
+  signal: AbortSignal,
+): Promise<void> {
   const session = await openSession();
+  const residentBytes = process.memoryUsage.rss();
   try {
     signal.throwIfAborted();
-    write(path);
+    (write ?? writeHeapSnapshot)(path);
   } finally {
     // The end of a session makes V8 drop the ids of all objects, which it would otherwise update in each collection.
     session.disconnect();
+    residueBytes += Math.max(0, process.memoryUsage.rss() - residentBytes);
   }
 }
 

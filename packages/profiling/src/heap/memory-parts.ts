@@ -27,20 +27,28 @@ export function readThreadHeaps(clock: Clock): Promise<readonly (number | undefi
 /**
  * Divides the resident memory that the samples do not explain, so that a heap profile adds up to the size of the process.
  * It adds up to more if pages are swapped out or were never written.
+ * @param snapshotBytes - how much heap snapshots have enlarged the process
  */
 export function memoryParts(
-  { rss, heapTotal, heapUsed, arrayBuffers }: NodeJS.MemoryUsage,
+  { rss, heapTotal, heapUsed, arrayBuffers, external }: NodeJS.MemoryUsage,
   sampledBytes: number,
   threadHeaps: readonly (number | undefined)[],
+  snapshotBytes: number,
 ): (readonly [name: string, bytes: number])[] {
   // The samples are an estimate, which can exceed the heap.
   const used = Math.max(heapUsed, sampledBytes);
   const known = [
     ['(buffers)', arrayBuffers],
+    ['(external strings and data)', Math.max(0, external - arrayBuffers)],
     ['(heap not sampled)', used - sampledBytes],
     ['(heap unused)', Math.max(0, heapTotal - used)],
     ['(other threads)', threadHeaps.reduce<number>((sum, bytes = 0) => sum + bytes, 0)],
   ] as const;
   const rest = known.reduce((left, [, bytes]) => left - bytes, rss - sampledBytes);
-  return [...known, ['(native and other)', rest] as const].filter(([, bytes]) => bytes > 0);
+  const ofSnapshots = Math.min(rest, snapshotBytes);
+  return [
+    ...known,
+    ['(freed after heap snapshots)', ofSnapshots] as const,
+    ['(native and other)', rest - ofSnapshots] as const,
+  ].filter(([, bytes]) => bytes > 0);
 }

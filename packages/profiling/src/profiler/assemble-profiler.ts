@@ -43,8 +43,9 @@ export function assembleProfiler(supply: Supply, monitors: readonly Startable[],
     trace: (request) => captures.run(request?.signal, (signal) => inner.trace({ ...request, signal })),
     lookup: (name, request) => captures.run(request?.signal, (signal) => inner.lookup(name, { ...request, signal })),
     heapSnapshot: (request) => captures.run(request?.signal, (signal) => snapshots.take(request ?? {}, signal)),
-    handler: ({ authorizeSnapshot, ...access } = {}) => {
-      checkOptions('handler', { authorizeSnapshot }, { authorizeSnapshot: 'function' });
+    handler: (permissions = {}) => {
+      checkOptions('handler', permissions, { authorize: 'function', authorizeSnapshot: 'function' });
+      const { authorizeSnapshot, ...access } = permissions;
       return createHttpHandler(access, {
         logger,
         serve: (exchange) => serveProfile(outermost(), { maxSeconds, authorizeSnapshot }, exchange),

@@ -187,3 +187,7 @@ describe('threads and contention', () => {
     ).toBe(text);
   });
 });
+
+test('a handler refuses a function in place of its options, which would leave it without a check', () => {
+  expect(() => newTestProfiler().profiler.handler((() => false) as never)).toThrow('the options must be an object');
+});

@@ -10,7 +10,7 @@ import { loadSourceMaps, type CallFrame, type SourcePositions } from '../stack/s
 import type { Frame, StackSample } from '../stack/stack-profile.js';
 import { StackTotals } from '../stack/stack-totals.js';
 import { wrapBlockingCalls } from './blocking-calls.js';
-import { READ_STACK, STALL_WORKER } from './stall-worker.js';
+import { AFTER_NATIVE_CODE, READ_STACK, STALL_WORKER } from './stall-worker.js';
 
 export interface StallWatchOptions {
   /** Minimum duration of a stall in milliseconds; default 1,000. 0 disables the recording. */
@@ -232,6 +232,8 @@ const noteFrame = (functionName: string): Frame => ({ functionName, file: '', li
 /** `at` is the innermost function that is not a part of Node.js. */
 function fieldsOf(ms: number, stack: readonly Frame[]): { duration_ms: number; at: string; stack: string } {
   const place = stack.find(({ file }) => file !== '' && !file.startsWith('node:')) ?? stack[0];
+  const isLate = stack[0]?.functionName === AFTER_NATIVE_CODE && place !== stack[0];
+  const at = place === undefined ? '' : `${isLate ? 'before ' : ''}${frameTitle(place)}`;
   const lines = stack.map(({ functionName: name, file, line }) => `at ${name}${file && ` (${file}:${line})`}`);
-  return { duration_ms: Math.round(ms), at: place === undefined ? '' : frameTitle(place), stack: lines.join('\n') };
+  return { duration_ms: Math.round(ms), at, stack: lines.join('\n') };
 }

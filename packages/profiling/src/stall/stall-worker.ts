@@ -21,6 +21,9 @@ export const READ_STACK = String.raw`((skipped) => {
   }
 })`;
 
+/** The innermost frame of a stack that could only be read when the stall was over. */
+export const AFTER_NATIVE_CODE = '(after native code or garbage collection)';
+
 /**
  * The source of the thread that watches the event loop of its parent. While the parent's beat is overdue, it reads the
  * parent's stack with one `Runtime.evaluate`, which V8 serves as an interrupt. It enables no domain of the inspector.
@@ -76,7 +79,7 @@ async function sample(sampled, askedAt) {
   for (const frame of frames) if (require('node:path').isAbsolute(frame.url)) frame.url = pathToFileURL(frame.url).href;
   // Native code serves no interrupts, so a late answer shows where the thread has continued.
   if (now() - askedAt - (sampled.frozenMs - frozenBefore) > lateMs) {
-    frames.splice(0, frames[0].isEntered ? 1 : 0, note('(after native code or garbage collection)'));
+    frames.splice(0, frames[0].isEntered ? 1 : 0, note('${AFTER_NATIVE_CODE}'));
   }
   sampled.stacks.push({ atMs: now() - Number(sampled.beat) / 1e6 - sampled.frozenMs, frames });
 }

@@ -17,6 +17,7 @@ test.each([
   ['127.0.0.1', { host: '127.0.0.1.shop.test:3000' }, {}, 403],
   ['127.0.0.1', { host: 'localhost:3000', origin: 'https://shop.test' }, {}, 403],
   ['127.0.0.1', { host: 'localhost:3000', origin: 'null' }, {}, 403],
+  ['127.0.0.1', { host: 'localhost:3000', 'sec-fetch-site': 'cross-site' }, {}, 403],
   ['::1', { host: '[::1]:3000', origin: 'http://shop.localhost:5173' }, {}, 200],
   ['192.0.2.1', {}, { authorize: () => true }, 200],
 ])('a caller at %s with the headers %j and the options %p gets %d', async (remoteAddress, headers, options, status) => {

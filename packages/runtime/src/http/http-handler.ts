@@ -55,6 +55,7 @@ const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
   /^(::ffff:)?127\.|^::1$/.test(socket.remoteAddress ?? '') &&
   !Object.keys(headers).some((name) => PROXY_HEADER.test(name)) &&
   isLocalUrl(`http://${String(headers[':authority'] ?? headers.host ?? 'localhost')}`) &&
+  headers['sec-fetch-site'] !== 'cross-site' &&
   isLocalUrl(headers.origin ?? 'http://localhost');
 
 /** Creates a handler for GET requests that checks access and never throws. @throws TypeError for invalid options */

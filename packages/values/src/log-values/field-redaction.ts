@@ -8,6 +8,7 @@ import {
   isOrdinaryKey,
   isSecretNumber,
   isSecretPair,
+  isValueKey,
   namesSecret,
   PLACE,
   type Place,
@@ -142,8 +143,9 @@ export class FieldRedaction {
       if (member === UNREADABLE) this.isLive = true;
       const rule = this.#rules.of(key);
       if (rule.isSummarized?.(value) === true) return this.#summary(value);
-      const isSecret =
-        key === 'value' ? isSecretPair((name) => peekMember(value, name)) : hasContent && CONTENT_KEYS.has(key);
+      const isSecret = isValueKey(key)
+        ? isSecretPair((name) => peekMember(value, name))
+        : hasContent && CONTENT_KEYS.has(key);
       const shown =
         rule.isOrdinary && place === PLACE.plain
           ? this.#below(key, member, place)

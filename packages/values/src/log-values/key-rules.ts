@@ -1,5 +1,5 @@
 import { KeyPaths } from './key-paths.js';
-import { PLACE, secretFrom, type Place } from './secret-keys.js';
+import { isValueKey, PLACE, secretFrom, type Place } from './secret-keys.js';
 import { TELLING_KEYS } from './summary.js';
 
 /** What a key says about its value. */
@@ -41,7 +41,7 @@ export class KeyRules {
       isOrdinary: false,
     };
     // A header can also be a pair of `name` and `value`.
-    const isSpecial = key === 'value' || rule.mayEndPath || rule.holdsHeaders || rule.isSummarized !== undefined;
+    const isSpecial = isValueKey(key) || rule.mayEndPath || rule.holdsHeaders || rule.isSummarized !== undefined;
     rule.isOrdinary = !isSpecial && rule.secretFrom > PLACE.plain;
     if (this.#size > MAX_SIZE) {
       this.#rules.clear();

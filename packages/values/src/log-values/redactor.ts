@@ -2,7 +2,7 @@ import { types } from 'node:util';
 import { FieldRedaction, isObjectLiteral } from './field-redaction.js';
 import { KeyRules } from './key-rules.js';
 import { readFields, type Fields } from './read-fields.js';
-import { isCredentialHeader, isSecretPair, namesSecret, PLACE, type Place } from './secret-keys.js';
+import { isCredentialHeader, isSecretPair, isValueKey, namesSecret, PLACE, type Place } from './secret-keys.js';
 import { mayHaveUrl, redactText } from './secret-text.js';
 import { isSummarized, summarize } from './summary.js';
 
@@ -76,7 +76,7 @@ export class Redactor {
       telling.push(at);
     }
     const read = (key: string): unknown => values[keys.indexOf(key)];
-    const paired = keys.includes('value') && isSecretPair(read) ? 'value' : undefined;
+    const paired = keys.some(isValueKey) && isSecretPair(read) ? keys.find(isValueKey) : undefined;
     for (const at of telling)
       values[at] = this.#run(keys[at], values[at], keys[at] === paired ? PLACE.secret : PLACE.plain);
     return true;
@@ -112,7 +112,7 @@ export class Redactor {
   #each(copy: Record<string, unknown>, place: Place): Fields {
     const liveValues = this.#liveValues;
     const isPair = isSecretPair((key) => copy[key]);
-    for (const key in copy) copy[key] = this.#run(key, copy[key], isPair && key === 'value' ? PLACE.secret : place);
+    for (const key in copy) copy[key] = this.#run(key, copy[key], isPair && isValueKey(key) ? PLACE.secret : place);
     if (this.#liveValues === liveValues) return copy;
     // The fields may be the options of a client, with a callback further down.
     for (const key in copy) if (typeof copy[key] === 'string') copy[key] = this.detail(key, copy[key]);

@@ -16,12 +16,13 @@ export type Place = (typeof PLACE)[keyof typeof PLACE];
 
 const HEADER = /^(?:(?:proxy-)?authorization|(?:set-)?cookie2?|api-key|(?:private|job|deploy)-token)$/i;
 const CUSTOM_HEADER = /-(?:authorization|auth|token|secret|password|api-?key|(?:auth|access|secret)-key|jwt)$/i;
-const SHORT_NAME = /^(?:auth|pass|pwd|pfx|jwt|bearer|cookies|session[-_]?id)$|[-_](?:auth|pass|pwd|jwt)$/i;
+const SHORT_NAME = /^(?:auth|encrypt|pass|pwd|pfx|jwt|bearer|cookies|session[-_]?id)$|[-_](?:auth|pass|pwd|jwt)$/i;
 const CAMEL_NAME = /[a-z](?:Auth|Pass|Pwd|Jwt)$/;
 const PASSWORD = /pass(?:w(?:or)?d|phrase|code)/i;
 /** Unlike `tokenType` and `secretName`, these name the secret itself. */
 const SECRET_ITSELF = /(?:token|secret|credential)(?:s|[-_]?(?:value|string))?$|secret[-_]?id$/i;
-const SECRET_KEY = /(?:api|access|auth|master|private|secret|encryption|signing|subscription)[-_]?keys?$/i;
+const SECRET_KEY =
+  /(?:api|access|auth|master|private|secret|encrypt(?:ion)?|signing|subscription|gossip|cluster|client|hmac|ssh|tls|ssl)[-_]?keys?$/i;
 /** Cursors, rates, and facts about a password. */
 const HARMLESS = /(?:next|page|continuation|per)[-_]?token$|[-_]at$|(?:file|path|policy|length|(?:ed|es)at)$/i;
 /** A number under any other secret name is a count, as in `maxTokens`. */
@@ -43,9 +44,11 @@ export function secretFrom(key: string): Place {
 export const namesSecret = (name: unknown): boolean =>
   typeof name === 'string' && /^[\w.-]{1,64}$/.test(name) && secretFrom(name) === PLACE.plain;
 
+export const isValueKey = (key: string): boolean => key === 'value' || key === 'Value';
+
 /** Whether the member `value` of an object is secret, because its `name` or `key` says so. */
 export const isSecretPair = (read: (key: string) => unknown): boolean =>
-  namesSecret(read('name')) || namesSecret(read('key'));
+  ['name', 'key', 'Name', 'Key'].some((key) => namesSecret(read(key)));
 
 export const isSecretNumber = (key: string, value: unknown): boolean =>
   (typeof value === 'number' || typeof value === 'bigint') && NUMERIC_SECRET.test(key);
