@@ -42,7 +42,7 @@ export interface ServerAgentOptions {
    * by `Agent.requestHandler`.
    */
   readonly httpListener?: boolean;
-  /** Has no effect, because mistakes are always errors. `false` is refused. */
+  /** This option has no effect, because the agent is always strict. `false` is refused. */
   readonly strict?: boolean;
 }
 

@@ -15,7 +15,8 @@ const NICENESS = 6;
  */
 export function smoothMarking(hasFlag: (pattern: RegExp) => boolean): void {
   if (!process.version.startsWith('v20.')) return;
-  // That task sets a deadline for the marking, and the main thread then does whatever V8's helpers have not done in time.
+  // V8's incremental marking task sets a deadline, after which the main thread does whatever the helper threads have
+  // left.
   if (!hasFlag(/incremental-marking/)) setFlagsFromString('--no-incremental-marking-task');
   if (process.platform === 'linux' && availableParallelism() < HELPERS && !hasFlag(/--v8-pool-size/)) lowerHelpers();
 }

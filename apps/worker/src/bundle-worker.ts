@@ -7,15 +7,20 @@ import { cp, readFile } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
-/** The files of `steppe-worker`, at the same relative path from this source and from its compiled forms. */
+/**
+ * The directory with the files of `steppe-worker`. The relative path is the same from this source file and from its
+ * compiled forms.
+ */
 const STOCK_DIRECTORY = fileURLToPath(new URL('../dist/bundle', import.meta.url));
-/** The stock program's own entry, and the library's CommonJS form, which no program loads. */
+/** The files that are not copied: the stock entry point, and the library's CommonJS build, which no program loads. */
 const NOT_COPIED = new Set(['main.mjs', 'main.mjs.map', 'index.cjs']);
-/** Dependencies that are CommonJS modules call `require`. */
+/** Defines `require` in the bundle, because dependencies that are CommonJS modules call it. */
 const BANNER =
   "import { createRequire as createRequireOfMain } from 'node:module'; const require = createRequireOfMain(import.meta.url);";
 
-/** The modules that the worker provides to extensions, by their names. An importer's own copy replaces a fallback. */
+/**
+ * The modules that the worker provides to extensions, by name. A fallback is used only if the importer has no own copy.
+ */
 type ProvidedModules = Readonly<Record<string, { readonly file: string; readonly isFallback: boolean }>>;
 
 /**
@@ -37,7 +42,7 @@ export async function bundleWorker(main: string, directory: string): Promise<voi
     format: 'esm',
     platform: 'node',
     target: 'node20.19',
-    // Profiles need only the positions to name the lines of the sources.
+    // The source map omits the sources, because profiles need only the positions to name source lines.
     sourcemap: true,
     sourcesContent: false,
     banner: { js: BANNER },

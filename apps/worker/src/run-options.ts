@@ -1,6 +1,6 @@
 import { checkOptions, invalidOptions } from '@steppe/agent-core/internal';
 
-/** Shell completion writes the name into the user's profile. */
+/** The name is restricted, because shell completion writes it into the user's shell profile. */
 const NAME = /^\w[\w.-]*$/;
 
 /** Checks the options of `runWorker`. @throws AGENT_OPTIONS_INVALID */

@@ -4,11 +4,11 @@ import { holdYoungGeneration } from '@steppe/runtime/internal';
 import type { ContainerModule } from 'inversify';
 
 export interface RunWorkerOptions {
-  /** Name of the executable, for its help and shell completion. Default: `steppe-worker`. */
+  /** The name of the executable, for its help and shell completion. Default: `steppe-worker`. */
   readonly name?: string | undefined;
-  /** Version of your program, which `-version` prints before Steppe's. */
+  /** The version of your program, which `-version` prints before Steppe's. */
   readonly version?: string | undefined;
-  /** Loaded after the built-in modules and the extensions of the configuration, in order. */
+  /** Container modules that are loaded in order, after the built-in modules and the extensions of the configuration. */
   readonly modules?: readonly ContainerModule[] | undefined;
 }
 
@@ -17,7 +17,8 @@ export interface RunWorkerOptions {
  * @throws AGENT_OPTIONS_INVALID
  */
 export async function runWorker(options?: RunWorkerOptions): Promise<never> {
-  // Without a handler, a signal to reload would end a process that has just started and will read its configuration anyway.
+  // Without a handler, SIGHUP would end the process while it starts. A reload is not needed yet, because the
+  // configuration has still to be read.
   process.on('SIGHUP', () => undefined);
   // An agent keeps working even if nothing reads its log.
   for (const out of [process.stdout, process.stderr]) out.on('error', () => undefined);

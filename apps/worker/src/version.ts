@@ -1,2 +1,2 @@
-// A module of its own, because importing the whole entry on demand would load all of it.
+// This is a module of its own, because a dynamic import of the package's entry point would load all of that package.
 export { versionText } from '@steppe/agent-core/internal';

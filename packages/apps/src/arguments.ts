@@ -1,4 +1,4 @@
-// The public functions check their arguments, because programs in JavaScript can pass anything.
+// This module checks the arguments of the public functions, because JavaScript callers can pass anything.
 import type { ApiClient } from '@steppe/api';
 import { appError } from './errors.js';
 import type { Report, Session } from './events.js';
@@ -19,8 +19,11 @@ export function sessionOf(
   return { client, report: (event) => onEvent?.(event), signal };
 }
 
-/** The public types hide what the results of other functions hold. */
-export function own<Full>(value: unknown, member: keyof Full, maker: string): Full {
+/**
+ * Checks that a value was returned by the public function `maker`, and gives it its full type. The public types hide
+ * the members of such values.
+ */
+export function requireResultOf<Full>(value: unknown, member: keyof Full, maker: string): Full {
   if (!(member in Object(value))) throw new TypeError(`expected the result of ${maker}`);
   return value as Full;
 }

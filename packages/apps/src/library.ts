@@ -1,10 +1,11 @@
-// The public functions that lead to a plan. Their types hide what the states, builds and plans hold, so that it can change.
+// This module has the public functions that lead to a plan. Their types hide the contents of states, builds and plans,
+// so that those can change.
 import type { ApiClient, App } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { checkOptions } from '@steppe/values/internal';
 import { resolve } from 'node:path';
 import { readPackage } from '#workstation';
-import { own, SESSION_OPTIONS, sessionOf } from './arguments.js';
+import { requireResultOf, SESSION_OPTIONS, sessionOf } from './arguments.js';
 import { requireName, requireOneNamespace } from './choice/app-name.js';
 import { chooseApp } from './choice/choose-app.js';
 import { appError } from './errors.js';
@@ -35,15 +36,15 @@ export type Change = ChangeOf<Build>;
 export interface BuildOptions {
   /** The directory of `package.json`. */
   readonly directory: string;
-  /** One of its `targets`, whose settings apply. The app must not be another deployment of the project. */
+  /** One of the `targets` in `package.json`, whose settings apply. The app must not belong to another target. */
   readonly target?: string | undefined;
-  /** Whether to replace a job that is no app, or an app that has not recorded the target. */
+  /** Whether to replace a job that is not an app, or an app that has not recorded the target. */
   readonly force?: boolean | undefined;
-  /** The app keeps its other values. */
+  /** The values to set. The app keeps its other values. */
   readonly values?: Readonly<Record<string, string>> | undefined;
-  /** Whether to remove the values that `values` lacks. */
+  /** Whether to remove the stored values that are not in `values`. */
   readonly replaceValues?: boolean | undefined;
-  /** Whether the commit may be older than that of the app. */
+  /** Whether the project's commit may be older than the deployed one. */
   readonly allowOlder?: boolean | undefined;
   /** Whether the project is built already. */
   readonly skipBuild?: boolean | undefined;
@@ -59,7 +60,10 @@ export const readApp = async (client: ApiClient, name: string): Promise<AppSnaps
   return readAppState(client, wanted);
 };
 
-/** Any token may ask for the status of the ingress, which has had `RequestLog` since 0.6.0. @throws APP_REFUSED */
+/**
+ * Detects old servers by the ingress's status, which any token may read and which has had `RequestLog` since 0.6.0.
+ * @throws APP_REFUSED
+ */
 async function requireSupportedServers(client: ApiClient): Promise<void> {
   if ((await unlessMissing(readIngress(client, { namespace: client.namespace })))?.RequestLog !== undefined) return;
   throw appError('APP_REFUSED', 'The servers do not run Steppe 0.6.0 or later. Upgrade them to 0.6.0 first.');
@@ -78,7 +82,7 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
     ...SESSION_OPTIONS,
   });
   const { directory, target, values, force, skipBuild } = options;
-  const state = own<AppState>(app, 'versions', 'readApp');
+  const state = requireResultOf<AppState>(app, 'versions', 'readApp');
   const project = readPackage(resolve(directory));
   const session = sessionOf(client, app, options);
   const { name, namespace } = state;
@@ -91,7 +95,7 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
     overrides: {},
   } as const;
   return buildProject(session, state, {
-    // A client has the default namespace without anybody choosing it.
+    // The default namespace does not count as a choice, because a client has it without anybody asking for it.
     ...chooseApp({ ...request, namespace: namespace === 'default' ? undefined : namespace }, session.report),
     project,
     values: values && new Map(Object.entries(values)),
@@ -107,6 +111,8 @@ export async function buildApp(client: ApiClient, app: AppSnapshot, options: Bui
 /** Decides what a change does. It has no effects. */
 export const planChange = (app: AppSnapshot, change: Change): Plan =>
   planAppChange(
-    own<AppState>(app, 'versions', 'readApp'),
-    change.kind === 'code' ? { ...change, build: own<ProjectBuild>(change.build, 'uploads', 'buildApp') } : change,
+    requireResultOf<AppState>(app, 'versions', 'readApp'),
+    change.kind === 'code'
+      ? { ...change, build: requireResultOf<ProjectBuild>(change.build, 'uploads', 'buildApp') }
+      : change,
   );

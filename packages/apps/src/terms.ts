@@ -1,10 +1,11 @@
-// Messages name a setting as their reader can change it: a command has flags, and a program has options and `package.json`.
+// This module lets messages name a setting in the way that their reader can change it. A command has flags, and a
+// program has options and `package.json`.
 import type { PackageSettings } from './project/package-settings.js';
 
 export type Caller = 'command' | 'program';
 
 export interface Terms {
-  /** One of those under `steppe` in `package.json`, with the value to give it. */
+  /** Names one of the settings under `steppe` in `package.json`, optionally with a value. */
   readonly setting: (key: keyof PackageSettings, value?: string | boolean) => string;
   readonly name: string;
   readonly otherName: string;
@@ -18,12 +19,12 @@ export interface Terms {
   readonly allowOlder: string;
   readonly skipBuild: string;
   readonly newVolumes: string;
-  /** A deployment with that setting. */
+  /** Names a deployment that allows new volumes. */
   readonly deployAnew: string;
   readonly givenEntry: string;
   readonly staticPort: string;
   readonly start: string;
-  /** When the app was read, and how to repeat that. */
+  /** `since` says when the app was read, and `again` says how to read it again. */
   readonly since: string;
   readonly again: string;
   readonly useOwnName: (name: string) => string;

@@ -1,4 +1,4 @@
-// A package on disk, and the package manager that has installed it.
+// This module reads a package on disk, and finds the package manager that has installed it.
 import { decodeValue, lenient, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { parseJsonFile } from '@steppe/domain/internal';
 import { decodeText } from '@steppe/values';
@@ -31,7 +31,7 @@ const MANIFEST = v.object({
 });
 
 export interface Package {
-  /** A real path. */
+  /** The real path of the package's directory. */
   readonly directory: string;
   readonly manifest: v.InferOutput<typeof MANIFEST>;
 }
@@ -51,7 +51,7 @@ export function readPackage(directory: string): Package {
 export const decodeManifest = (bytes: Buffer): Package['manifest'] | undefined =>
   tryDecodeJson(MANIFEST, bytes.toString().trimStart());
 
-/** A directory and its parents, innermost first. */
+/** Lists a directory and its parents, innermost first. */
 export const ancestorsOf = (directory: string): readonly string[] =>
   dirname(directory) === directory ? [directory] : [directory, ...ancestorsOf(dirname(directory))];
 
@@ -64,7 +64,7 @@ const LOCKFILES: Readonly<Record<string, string>> = {
   'bun.lockb': 'bun',
 };
 
-/** The one with the nearest lockfile. */
+/** Returns the package manager of the nearest lockfile, or npm if there is none. */
 export const findPackageManager = (project: Package): string =>
   LOCKFILES[basename(findLockfile(project) ?? '')] ?? 'npm';
 
@@ -83,7 +83,7 @@ export function isWorkspaceRoot(directory: string): boolean {
       readPackage(directory).manifest.workspaces !== undefined || existsSync(join(directory, 'pnpm-workspace.yaml'))
     );
   } catch {
-    // A directory above the project may hold anything.
+    // A directory above the project may have no package.json, or an invalid one.
     return false;
   }
 }

@@ -16,7 +16,7 @@ export type Progress =
 
 export type Report = (event: Progress) => void;
 
-/** What the requests of one piece of work share. */
+/** The client, progress reporter and abort signal that the requests of one operation share. */
 export interface Session {
   readonly client: ApiClient;
   readonly report: Report;

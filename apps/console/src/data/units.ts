@@ -13,6 +13,6 @@ export const formatMhz = (mhz: number): string =>
 export const counted = (count: number, noun: string): string =>
   `${count.toLocaleString('en')} ${noun}${count === 1 ? '' : 's'}`;
 
-/** A length of time with its unit. */
+/** Formats a duration in seconds, or in milliseconds if it is shorter than a second. */
 export const formatSeconds = (seconds: number): string =>
   seconds < 1 ? `${Number((seconds * 1_000).toPrecision(2))} ms` : `${Number(seconds.toFixed(1))} s`;

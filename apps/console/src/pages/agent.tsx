@@ -39,7 +39,7 @@ function factsOf(config: Readonly<Record<string, unknown>>): readonly Fact[] {
   ];
 }
 
-/** The log, profiles and settings of an agent. The agent is in the address, so that a view can be shared. */
+/** Shows the log, profiles and settings of an agent. The URL names the agent, so that a view can be shared. */
 export function Agent() {
   const [{ of: chosen = '' }, change] = useQuery();
   const [kind, name = ''] = chosen.split(':');

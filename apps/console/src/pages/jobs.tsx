@@ -25,7 +25,7 @@ export function Jobs() {
   const jobs = useLive('/v1/jobs/health', healthQuery(asked));
   const namespaces = useLive('/v1/namespaces');
   const apps = useApps(namespace || '*');
-  // Some tokens may only list jobs.
+  // A 403 counts as an answer, because some tokens may list jobs but not apps.
   const knowsApps = apps.status === 403 || (apps.value !== undefined && apps.problem === undefined);
   const isStale = useOutage() !== undefined || jobs.problem !== undefined || !knowsApps;
   const isAsked = ({ app, Status }: JobRow): boolean =>

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { framesOf, ownAmounts } from './frames.js';
+import { framesOf, selfAmounts } from './frames.js';
 
 test('adds up the samples of a function in each place that called it', () => {
   const profile = framesOf('main;serve;read file 3\nmain;serve 2\nmain;wait 5\n\nno number\n');
@@ -11,7 +11,7 @@ test('adds up the samples of a function in each place that called it', () => {
 });
 
 test("a function's own amount leaves out its callees, and adds up over its callers", () => {
-  expect(ownAmounts(framesOf('main;serve;read 3\nmain;serve 2\nmain;wait;read 4\n(buffers) 5\n'))).toEqual([
+  expect(selfAmounts(framesOf('main;serve;read 3\nmain;serve 2\nmain;wait;read 4\n(buffers) 5\n'))).toEqual([
     ['read', 7],
     ['(buffers)', 5],
     ['serve', 2],

@@ -24,8 +24,8 @@ export function framesOf(collapsed: string): Frame {
   return root;
 }
 
-/** Each function with the amount that it has itself, without those that it called; the largest first. */
-export function ownAmounts(root: Frame): readonly (readonly [name: string, amount: number])[] {
+/** Lists each function with its self amount, which excludes the functions that it has called. The largest is first. */
+export function selfAmounts(root: Frame): readonly (readonly [name: string, amount: number])[] {
   const amounts = new Map<string, number>();
   const frames = [...root.called.values()];
   for (const { name, count, called } of frames) {

@@ -15,7 +15,7 @@ const commonFirst = (counts: Placement['ClassFiltered']): readonly (readonly [st
   Object.entries(counts ?? {}).toSorted(([, a], [, b]) => b - a);
 const nodes = (count: number): string => counted(count, 'node');
 
-/** The causes that the server has found. */
+/** Lists the causes of a failed placement that the server has found. */
 export const causesOf = ({ Causes }: Placement): readonly string[] =>
   bounded((Causes ?? []).map(({ Message }) => Message));
 

@@ -20,7 +20,7 @@ export interface TestAgentOptions {
   readonly extensions?: readonly TestExtension[];
   /** Override those of development mode, such as `{ acl: { enabled: true } }` or `{ client: { enabled: false } }`. */
   readonly settings?: AgentSettings;
-  /** Has no effect, because mistakes are always errors. `false` is refused. */
+  /** This option has no effect, because the agent is always strict. `false` is refused. */
   readonly strict?: boolean;
 }
 
@@ -90,7 +90,8 @@ export async function startTestAgent(options: TestAgentOptions = {}): Promise<Te
 
 function testConfig(dataDir: string, settings: AgentSettings): AgentConfig {
   const ports = { http: 0, rpc: 0, serf: 0 };
-  // A test blocks the event loop that it shares with its agents, and each stall watch would cost a thread.
+  // Stall detection is off, because a test blocks the event loop that it shares with its agents, and because the
+  // detection costs a thread for each agent.
   const profiling = { stallThresholdMs: 0 };
   const config = devAgentConfig({ dataDir, ports, limits: { httpMaxConnsPerClient: 0 }, profiling }, settings);
   if (!config.server.enabled) throw invalidOptions('a test agent needs the server role');

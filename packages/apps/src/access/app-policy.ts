@@ -75,7 +75,7 @@ export async function warnAboutOtherPolicies(
     });
 }
 
-/** Refuses a namespace in which the token would reach other jobs. */
+/** Refuses a namespace in which the app's token could also change other jobs. */
 async function requireOwnNamespace({ client }: Session, { app, namespace }: App): Promise<void> {
   const jobs = (await client.get('/v1/jobs', {})).map(({ ID }) => ID);
   // An app can have values before it has a job.

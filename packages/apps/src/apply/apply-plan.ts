@@ -4,7 +4,7 @@ import { isSteppeError } from '@steppe/values';
 import { checkOptions } from '@steppe/values/internal';
 import { isDeepStrictEqual } from 'node:util';
 import { messagesTo, sendUploads } from '#workstation';
-import { own, SESSION_OPTIONS, sessionOf } from '../arguments.js';
+import { requireResultOf, SESSION_OPTIONS, sessionOf } from '../arguments.js';
 import { hasFaultyHelper, withHelper } from '../earlier/helper-version.js';
 import { encodeSpec } from '../earlier/stored-spec.js';
 import { appError } from '../errors.js';
@@ -31,17 +31,17 @@ import { runReleaseStep, stepJobsOf } from './release-step.js';
 import { storeInitialValues, storeValues } from './stored-env.js';
 
 export interface ApplyOptions {
-  /** Whether to return as soon as the servers have the change. */
+  /** Whether to return as soon as the servers have accepted the change. */
   readonly detach?: boolean | undefined;
-  /** Recorded beside the name of the token. */
+  /** The author of the release, which is recorded beside the name of the token. */
   readonly author?: string | undefined;
   readonly onEvent?: ((event: AppEvent) => void) | undefined;
   /**
-   * With this, a deployment that another change has overtaken is planned again without a new build, unless it would undo that change.
-   * The function gets each new plan before it is applied, and can throw to prevent that.
+   * Enables replanning. If another change came first, the deployment is planned again without a new build, unless it
+   * would undo that change. The function gets each new plan before it is applied, and can throw to prevent that.
    */
   readonly onReplan?: ((plan: Plan) => void) | undefined;
-  /** Ends the waiting. The servers still finish a change that they have. */
+  /** Stops waiting for the rollout. The servers still finish a change that they have accepted. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -50,13 +50,13 @@ const MAX_REPLANS = 3;
 type Applying = Session & Pick<ApplyOptions, 'author' | 'detach'>;
 
 /**
- * Applies a plan, and follows its rollout. One request submits the change: nothing before it affects what serves, and the servers do
- * all that follows it.
- * @throws APP_CHANGED if the app has changed since it was read, and `onReplan` is missing or cannot help
+ * Applies a plan, and follows its rollout. A single request submits the change. Nothing before that request affects the
+ * running app, and the servers do everything after it.
+ * @throws APP_CHANGED if the app has changed since it was read, and `onReplan` is missing or a new plan is not possible
  */
 export async function applyPlan(client: ApiClient, plan: Plan, options: ApplyOptions = {}): Promise<Outcome> {
   checkOptions('applyPlan', options, { detach: 'boolean', author: 'string', onReplan: 'function', ...SESSION_OPTIONS });
-  let full = own<FullPlan>(plan, 'action', 'planChange');
+  let full = requireResultOf<FullPlan>(plan, 'action', 'planChange');
   const { onReplan } = options;
   const session = { ...options, ...sessionOf(client, full.app, options) };
   for (let replans = 0; ; replans += 1) {
@@ -87,14 +87,20 @@ async function applyOnce(session: Applying, full: FullPlan): Promise<Outcome> {
   return caveats.length === 0 ? outcome : { ...outcome, warnings: [...new Set(caveats)] };
 }
 
-/** The checks that need nothing to be written first. @throws APP_NO_ROOM, APP_REFUSED */
-export async function checkPlan({ client, report }: Session, { app, action, unchosen }: FullPlan): Promise<void> {
-  if (unchosen !== undefined) throw appError('APP_REFUSED', unchosen);
+/**
+ * Runs the checks of a plan that are possible before anything is written.
+ * @throws APP_NO_ROOM, APP_REFUSED
+ */
+export async function checkPlan(
+  { client, report }: Session,
+  { app, action, unconfirmedRevert }: FullPlan,
+): Promise<void> {
+  if (unconfirmedRevert !== undefined) throw appError('APP_REFUSED', unconfirmedRevert);
   if (action.type === 'version' && action.needsRoom) await requireRoomFor(client, app, action.job);
   if (action.type !== 'release') return;
   const { domains, settings } = action.spec;
   const warn = messagesTo(report, 'warning');
-  // The servers refuse a plan with the domain of another app.
+  // The job is planned on the servers, because they refuse a domain that belongs to another app.
   if (domains.some((domain) => app.spec?.domains.includes(domain) !== true)) await planJob(client, action.job);
   if (action.build !== undefined || !isDeepStrictEqual(domains, app.spec?.domains))
     (await judgeRoute(client, { ...app, domains, sticky: settings.sticky })).forEach(warn);
@@ -104,7 +110,10 @@ export async function checkPlan({ client, report }: Session, { app, action, unch
 const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput): Promise<void> =>
   requireRoom(client, job, TERMS[caller].setting('canary', false));
 
-/** Fills in what a plan cannot know: the digests of today's helper and of what a node compiles, and the names that new volumes get. */
+/**
+ * Fills in what a plan cannot know: the digests of the current helper and of the modules that a node compiles, and the
+ * names of new volumes.
+ */
 async function completeRelease(session: Session, app: AppState, action: ReleaseAction): Promise<ReleaseAction> {
   if (action.build === undefined)
     return hasFaultyHelper(action.job) ? withHelper(action, await sendHelper(session.client)) : action;
@@ -115,7 +124,7 @@ async function completeRelease(session: Session, app: AppState, action: ReleaseA
   };
   const build = await compileModules(session, action.build, runtime);
   const compiled = withBuild(build);
-  // The servers may refuse one, which should happen before anything has changed.
+  // The batch jobs are planned first, so that the servers refuse an invalid one before anything has changed.
   for (const { job } of [...stepJobsOf(compiled), ...cronJobsOf(compiled.spec, build.helper)])
     await planJob(session.client, job);
   const mounts = await ensureVolumes(session, app, compiled.spec.runtime);
@@ -175,7 +184,10 @@ function submitRelease(
   return submitting(client.put('/v1/steppe/app/{name}/releases', { name: app.name }, release), app.caller);
 }
 
-/** They are not part of a job, so its index does not protect them. @throws APP_CHANGED */
+/**
+ * Checks that the values of an undeployed app have not changed. No job holds them yet, so no job index guards them.
+ * @throws APP_CHANGED
+ */
 async function requireSameInitialValues(client: ApiClient, app: AppState): Promise<void> {
   const record = app.job === undefined ? await readRecord(client, app) : undefined;
   if (record?.Releases.length === 0 && !isDeepStrictEqual(record.InitialValues, app.record.InitialValues))

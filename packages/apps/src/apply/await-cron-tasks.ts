@@ -6,10 +6,10 @@ import type { Session } from '../events.js';
 import type { FullPlan } from '../plan/plan.js';
 import type { Outcome } from './outcome.js';
 
-/** The leader needs a moment after the rollout. */
+/** The leader updates the cron jobs shortly after the rollout. */
 const FOLLOW_TIMEOUT_MS = 10_000;
 
-/** Waits until the cron tasks have the release that serves, and warns of those that do not get it. */
+/** Waits until the cron tasks have the serving release, and warns about each task that does not get it. */
 export async function awaitCronTasks(
   session: Session,
   { app: { name }, action }: FullPlan,
@@ -18,8 +18,8 @@ export async function awaitCronTasks(
   const { client, report, signal } = session;
   const warn = messagesTo(report, 'warning');
   if (outcome.status !== 'deployed') return;
-  // Only a release replaces a cron job that somebody has edited.
-  const behind = ({ CronTasks, Serving, Stopped }: App): App['CronTasks'] =>
+  // A cron job that somebody has edited has no release, and is replaced only when a new release is made.
+  const outdatedTasks = ({ CronTasks, Serving, Stopped }: App): App['CronTasks'] =>
     CronTasks.filter(
       ({ Release, Paused, Problem }) =>
         !Stopped &&
@@ -32,9 +32,9 @@ export async function awaitCronTasks(
       watchUntil(
         { ...session, signal: limit },
         (options) => client.watch('/v1/steppe/app/{name}', { name }, options),
-        (each) => each.Releases[0]?.Outcome !== 'pending' && behind(each).every(({ Problem }) => Problem !== ''),
+        (each) => each.Releases[0]?.Outcome !== 'pending' && outdatedTasks(each).every(({ Problem }) => Problem !== ''),
       ),
   ).catch(() => client.get('/v1/steppe/app/{name}', { name }, { signal }));
-  for (const { Name, Problem } of behind(record))
+  for (const { Name, Problem } of outdatedTasks(record))
     warn(`the cron task ${Name} lacks this release: ${Problem || 'the servers have not updated it yet'}`);
 }

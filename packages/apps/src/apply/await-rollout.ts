@@ -8,7 +8,7 @@ import { messagesTo, placementFailures, watchUntil } from '#workstation';
 import type { Session } from '../events.js';
 import type { AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
-import { hasPrivatePort, judgePrivatePort } from '../status/private-port.js';
+import { hasPrivatePort, privatePortWarnings } from '../status/private-port.js';
 import { TERMS } from '../terms.js';
 import { hasEnded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
@@ -29,19 +29,22 @@ export async function awaitRollout(session: Session, app: AppState, job: Job, ev
   const own = await awaitDeployment(session, name, version);
   const revert = own?.Status === 'failed' ? await awaitRevert(session, own) : undefined;
   if (own !== undefined && own.Status !== 'successful') return readFailure(session.client, job, own, revert);
-  // The scheduler skips a version that another has replaced before its turn.
+  // The scheduler creates no deployment for a version that was replaced before its evaluation ran.
   if (own === undefined && (await readJob(session.client, name))?.Version !== version)
     return { status: 'cancelled', version, message: `Another change has replaced version ${version}.` };
   return readSuccess(session, app, job);
 }
 
 interface Revert {
-  /** The version that it repeats. */
+  /** The version to which the job was reverted. */
   readonly to: number;
   readonly status: Deployment['Status'];
 }
 
-/** The servers write a revert in the transaction of the failure, as the next version, which repeats the last stable one. */
+/**
+ * Waits for the automatic revert of a failed deployment, if there is one. The servers write it in the same transaction
+ * as the failure, as the next version, which is a copy of the last stable one.
+ */
 async function awaitRevert(session: Session, failed: Deployment): Promise<Revert | undefined> {
   const { client, report } = session;
   const { JobID: id, JobVersion, ModifyIndex } = failed;
@@ -71,7 +74,7 @@ async function readFailure(
   const instances = await listAddresses(client, job.ID);
   const serving = revert?.status === 'successful' && instances.length > 0 ? await readJob(client, job.ID) : undefined;
   const addresses = [...domainUrlsOf(serving), ...instances];
-  const isPrivate = hasPrivatePort(serving ?? job) && (await judgePrivatePort(client, serving ?? job)).length === 0;
+  const isPrivate = hasPrivatePort(serving ?? job) && (await privatePortWarnings(client, serving ?? job)).length === 0;
   return { ...outcome, addresses, ...(isPrivate && { privateAddresses: instances }), deployment };
 }
 
@@ -92,7 +95,7 @@ async function readSuccess(session: Session, { name, caller }: AppState, job: Jo
     };
   const domains = domainUrlsOf(job);
   if (domains.length > 0) await awaitReplaced(session, name);
-  const warnings = await judgePrivatePort(session.client, job);
+  const warnings = await privatePortWarnings(session.client, job);
   warnings.forEach(messagesTo(session.report, 'warning'));
   const isPrivate = hasPrivatePort(job) && warnings.length === 0;
   return { ...deployed, addresses: [...domains, ...instances], ...(isPrivate && { privateAddresses: instances }) };

@@ -17,7 +17,7 @@ import { APP_TASK, NODE_DIRECTORY } from '../jobs/app-runtime.js';
 import { COMPILE_OUTPUT_MB, compileJob, type BatchJob } from '../jobs/batch-jobs.js';
 import { isResultFor, type Compilation } from '../native/compilation.js';
 import type { Compiling } from '../native/fit-release.js';
-import { judgeModules } from '../native/judge-modules.js';
+import { checkModules } from '../native/check-modules.js';
 import { loadsOn, readBinary } from '../native/native-modules.js';
 import { withCompiled } from '../native/with-compiled.js';
 import type { ProjectBuild } from '../project/project-build.js';
@@ -55,7 +55,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
     try {
       // The job outlasts an interrupted or failed deployment, but its node may have deleted the output.
       let files =
-        earlier !== undefined && existsSync(noteOf(work, earlier))
+        earlier !== undefined && existsSync(markerPathOf(work, earlier))
           ? await awaitResult({ ...session, report: () => undefined }, work, earlier).catch(() => undefined)
           : undefined;
       if (files === undefined) {
@@ -80,7 +80,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
       const current = planned.app.spec?.runtime.artifacts ?? [];
       if (current.some(({ source }) => isResultFor(module, source) && !planned.compiled.includes(source)))
         throw appError('APP_REFUSED', `Nothing was deployed, because ${problem}`);
-      const warnings = [problem, ...judgeModules([module], [compiling.system], runtime.isolation).warnings];
+      const warnings = [problem, ...checkModules([module], [compiling.system], runtime.isolation).warnings];
       for (const message of warnings) report({ type: 'warning', message });
       build = { ...build, caveats: [...build.caveats, ...warnings] };
     }
@@ -94,8 +94,11 @@ const isOutage = (error: unknown): boolean =>
   (error instanceof UnexpectedResponse && error.status >= 500) ||
   (error instanceof Error && isOutage(error.cause));
 
-/** Any token of the namespace can register a job of that name, so only one that this machine has started counts. */
-const noteOf = ({ cache }: Work, { ID, JobModifyIndex, Meta }: Job): string =>
+/**
+ * Returns the path of the file that records that this machine has started a compile job. Only such a job's result is
+ * trusted, because any token of the namespace can register a job with that name.
+ */
+const markerPathOf = ({ cache }: Work, { ID, JobModifyIndex, Meta }: Job): string =>
   join(
     cache,
     createHash('sha256')
@@ -125,7 +128,7 @@ async function startJob(session: Session, work: Work): Promise<Job> {
         ...inputs.values(),
         ...build.uploads.filter((each) => uploadSource(each) === build.nodeSource),
       ]);
-      return await registerInTurn(session, work, attempt);
+      return await registerWhenFree(session, work, attempt);
     } catch (error) {
       if (!isSteppeError(error, 'APP_NO_ROOM')) throw error;
     }
@@ -133,15 +136,15 @@ async function startJob(session: Session, work: Work): Promise<Job> {
   throw new Error('no node has room for the compiler. Free some memory, and deploy again');
 }
 
-/** Lets the job of another deployment end first. */
-async function registerInTurn({ client, report, signal }: Session, work: Work, job: BatchJob): Promise<Job> {
+/** Registers the compile job, after waiting until any compile job of another deployment has ended. */
+async function registerWhenFree({ client, report, signal }: Session, work: Work, job: BatchJob): Promise<Job> {
   const { id } = work;
   for (let hasWaited = false; ; hasWaited = true) {
     const other = await readPart(client, id);
     const own = other === undefined || other.Status === 'dead' ? await registerAttempt(client, job, other) : undefined;
     if (own !== undefined) {
-      // Without the note, an interrupted deployment compiles again.
-      await storeInCache(noteOf(work, own), '').catch(() => undefined);
+      // A failure is ignored, because without the file an interrupted deployment merely compiles again.
+      await storeInCache(markerPathOf(work, own), '').catch(() => undefined);
       return { ...own, Status: 'pending' };
     }
     const message = `Waiting for the compilation of another deployment. \`steppe job stop ${id}\` ends it.`;
@@ -170,7 +173,7 @@ async function awaitResult(session: Session, work: Work, { Version, Status, Crea
   const cause = oneLine(events.findLast(({ Type }) => /Terminated|Fail/.test(Type))?.DisplayMessage ?? '');
   if (!hasStarted(alloc)) throw new Error(`its task could not start (${cause})`);
   const output = (await readLog(session, alloc, 'stderr')).toString().replaceAll(GYP_NOISE, '');
-  // A dependency has written it.
+  // The output is sanitized, because a dependency's install script has written it.
   report({ type: 'build-output', bytes: Buffer.from(printable(output.slice(-SHOWN_CHARACTERS))) });
   const remedy = /^This node lacks /m.test(output)
     ? '. Any node may be chosen to compile, so run `apt-get install g++ make python3` on all of them, and deploy again'

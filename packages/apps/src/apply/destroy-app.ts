@@ -27,10 +27,13 @@ export interface Destruction {
   readonly parts: readonly Part[];
   readonly variables: readonly string[];
   /** The volumes to delete. */
-  readonly doomed: readonly HostVolumeStub[];
+  readonly volumesToDelete: readonly HostVolumeStub[];
 }
 
-/** It writes nothing. @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID */
+/**
+ * Finds what destroying an app would delete, and writes nothing.
+ * @throws APP_NOT_FOUND, APP_REFUSED, APP_SETTING_INVALID
+ */
 export async function planDestruction(
   session: Session,
   choice: AppChoice,
@@ -43,28 +46,31 @@ export async function planDestruction(
       `Name the namespace of the app to destroy with ${TERMS[choice.caller].namespace}`,
     );
   const app = await readChosenApp(session, choice);
-  const doomed = deletesVolumes ? app.volumes : [];
-  if (doomed === undefined) throw appError('APP_REFUSED', 'Error listing the volumes: Permission denied');
+  const volumesToDelete = deletesVolumes ? app.volumes : [];
+  if (volumesToDelete === undefined) throw appError('APP_REFUSED', 'Error listing the volumes: Permission denied');
   const parts = await listParts(client, app.name);
   const exists = app.job !== undefined || parts.length > 0 || app.record.ModifyIndex > 0;
   await requireAllLaunches(client, parts);
-  if (!exists && doomed.length === 0) throw noSuchApp(app);
-  // Also for what an app has left, which cannot show its target.
+  if (!exists && volumesToDelete.length === 0) throw noSuchApp(app);
+  // The target is also required for the leftovers of an app, although they no longer record it.
   requireTarget(choice, app.spec);
-  if (doomed.length > 0 && !(await mayDeleteVolumes(client, app.namespace)))
+  if (volumesToDelete.length > 0 && !(await mayDeleteVolumes(client, app.namespace)))
     throw appError(
       'APP_REFUSED',
       'Deleting volumes needs the capability "host-volume-delete". Nothing was destroyed; leave out -volumes, or use another token.',
     );
   // Otherwise these could belong to a job that somebody is about to register.
-  return { app, exists, parts, variables: exists ? await listVariables(client, app.name) : [], doomed };
+  return { app, exists, parts, variables: exists ? await listVariables(client, app.name) : [], volumesToDelete };
 }
 
 /** Leaves the volumes. */
-export async function destroyApp(session: Session, { app, parts, variables, doomed }: Destruction): Promise<void> {
+export async function destroyApp(
+  session: Session,
+  { app, parts, variables, volumesToDelete }: Destruction,
+): Promise<void> {
   const { client, report } = session;
   const { name, job, record } = app;
-  if (doomed.length > 0) await endJobs(session, [...parts, ...(job === undefined ? [] : [job])]);
+  if (volumesToDelete.length > 0) await endJobs(session, [...parts, ...(job === undefined ? [] : [job])]);
   // A job that has not been purged yet can launch another.
   for (let left = parts; left.length > 0; left = await listParts(client, name))
     for (const { ID: id } of left) await unlessMissing(client.delete('/v1/job/{id}', { id, purge: true }));
@@ -79,7 +85,10 @@ export async function destroyApp(session: Session, { app, parts, variables, doom
   else if (record.ModifyIndex > 0) await unlessMissing(client.delete('/v1/steppe/app/{name}', { name }));
 }
 
-/** A purge hides the allocations at once, so their volumes would be deleted under them. */
+/**
+ * Stops jobs and waits for their allocations. A purge would hide the allocations at once, and their volumes would then
+ * be deleted while still in use.
+ */
 async function endJobs(session: Session, jobs: readonly Part[]): Promise<void> {
   const live = jobs.filter(({ Status }) => Status !== 'dead');
   if (live.length > 0) session.report({ type: 'notice', message: 'Waiting for the instances to end' });
@@ -88,7 +97,7 @@ async function endJobs(session: Session, jobs: readonly Part[]): Promise<void> {
   const limit = { clock: new SystemClock(), timeoutMs: END_WAIT_MS, signals: [session.signal] };
   await withDeadline(limit, async (signal) => {
     for (const { ID } of jobs) await awaitEnd({ ...session, signal }, ID);
-    // The data is to be deleted, however this wait ends.
+    // A timeout is ignored, because the user has asked to delete the data in any case.
   }).catch(() => undefined);
 }
 
@@ -104,7 +113,7 @@ async function requireAllLaunches(client: ApiClient, parts: readonly Part[]): Pr
   }
 }
 
-/** Another job may use the volume until it has stopped. */
+/** Deletes a volume, and retries while an allocation still uses it. */
 export function deleteAppVolume(client: ApiClient, id: string): Promise<unknown> {
   let wasInUse = false;
   return retry({ ...WHILE_IN_USE, clock: new SystemClock(), isRetryable: () => wasInUse }, async () => {
@@ -113,14 +122,14 @@ export function deleteAppVolume(client: ApiClient, id: string): Promise<unknown>
   });
 }
 
-/** Those that `steppe deploy` writes. Others below the job's path are the user's own. */
+/** Lists the variables that `steppe deploy` writes. Other variables below the job's path belong to the user. */
 async function listVariables(client: ApiClient, app: string): Promise<readonly string[]> {
   const prefix = `nomad/jobs/${app}/`;
   const paths = ((await unlessDenied(client.get('/v1/vars', { prefix }))) ?? []).map(({ Path }) => Path);
   return paths.filter((path) => OWN_VARIABLE.test(path.slice(prefix.length)));
 }
 
-/** True if the servers do not tell, as without ACLs. */
+/** Whether the token may delete volumes. It is assumed to if the servers cannot tell, as without ACLs. */
 async function mayDeleteVolumes(client: ApiClient, namespace: string): Promise<boolean> {
   try {
     const { AccessorID: Token } = await client.get('/v1/acl/token/self');

@@ -15,8 +15,9 @@ import { stepJobsOf } from './release-step.js';
 import { storeValues } from './stored-env.js';
 
 /**
- * Builds a project into a directory of its own and stores its values, but registers nothing. Without values, it needs no agent.
- * @returns the files with which the user can run it, the service first
+ * Builds a project into a staging directory and stores its values, but registers no job. Without values, it needs no
+ * agent.
+ * @returns the job and volume files with which the user can run the app, with the service job first
  */
 export async function exportApp(session: Session, request: BuildRequest): Promise<readonly string[]> {
   const { client, report } = session;
@@ -28,7 +29,7 @@ export async function exportApp(session: Session, request: BuildRequest): Promis
   });
   const app = known ?? absentApp(client.namespace, request);
   const build = await buildProject(session, app, { ...request, isStaged: true, isOffline: known === undefined });
-  // A job file of the user's has volumes of the user's.
+  // The user manages the volumes of an exported job, so new volumes are allowed.
   const { action, warnings } = planAppChange(app, { kind: 'code', build, newVolumes: true });
   if (action.type !== 'release') return [];
   warnings.forEach(warn);

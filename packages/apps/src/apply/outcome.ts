@@ -14,7 +14,7 @@ export interface Outcome {
   readonly warnings?: readonly string[];
   /** The URLs of the domains and of the healthy instances, after the rollout of an app with a web process. */
   readonly addresses?: readonly string[];
-  /** Those of the `addresses` that only the region's machines reach, if the app has a private port. */
+  /** The entries of `addresses` that only the region's machines can reach, if the app has a private port. */
   readonly privateAddresses?: readonly string[];
   /** The deployment, if it has not succeeded. */
   readonly deployment?: Deployment;

@@ -6,9 +6,9 @@ import { changedError } from '../record/app-state.js';
 import { readAppState } from '../record/read-app.js';
 
 /**
- * Plans a deployment for the app as it is now, after another change has come first.
- * @returns `undefined` for other changes
- * @throws APP_CHANGED if it would undo that change
+ * Plans a deployment again for the app's current state, after another change has come first.
+ * @returns `undefined` if the plan is not a deployment of a build
+ * @throws APP_CHANGED if the deployment would undo the other change
  */
 export async function planAgain(session: Session, plan: FullPlan): Promise<FullPlan | undefined> {
   const { app: before, action } = plan;

@@ -28,7 +28,11 @@ export async function requireRoom(client: ApiClient, job: JobInput, withoutCanar
   );
 }
 
-/** @param index - the modify index of the job that it is based on; 0 if there was none @throws APP_CHANGED */
+/**
+ * Registers a job with check-and-set.
+ * @param index - the modify index of the version that the job is based on, or 0 for a new job
+ * @throws APP_CHANGED
+ */
 export const registerJob = (
   client: ApiClient,
   content: JobContent,
@@ -37,7 +41,10 @@ export const registerJob = (
 ): Promise<JobRegisterResponse> =>
   submitting(client.put('/v1/jobs', {}, { ...content, EnforceIndex: true, JobModifyIndex: index }), caller);
 
-/** Registers the next version of a part. @returns that version; `undefined` if another has come first */
+/**
+ * Registers the next version of one of an app's batch jobs.
+ * @returns the registered version, or `undefined` if somebody else has registered one first
+ */
 export async function registerAttempt(
   client: ApiClient,
   { id, job }: BatchJob,

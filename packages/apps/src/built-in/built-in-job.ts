@@ -1,4 +1,5 @@
-// What the jobs share that one command sets up, each in a namespace of its own.
+// This module has the helpers that the built-in jobs share. One command sets up each of these jobs, in a namespace of
+// its own.
 import type { ApiClient, Job, Node, TaskInput } from '@steppe/api';
 import { isRefusal, unlessMissing } from '@steppe/api/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -13,14 +14,17 @@ export const ensureNamespace = (client: ApiClient, name: string, Description: st
       await client.put('/v1/namespace/{name}', { name }, { Name: name, Description });
   });
 
-/** @returns `undefined` if the region has no ACLs */
+/** Resolves with `undefined` if the request fails because the region has no ACLs. */
 export const unlessWithoutAcl = <T>(request: Promise<T>): Promise<T | undefined> =>
   request.catch((error: unknown) => {
     if (!isRefusal(error, 'ACL_DISABLED')) throw error;
     return undefined;
   });
 
-/** Gives these rules to the tasks of a job. @param name - that of the job, of its namespace and of the policy */
+/**
+ * Binds an ACL policy with these rules to the tasks of a job.
+ * @param name - the name that the job, its namespace and the policy share
+ */
 export async function applyJobPolicy(client: ApiClient, name: string, Rules: string): Promise<void> {
   const policy = { Name: name, Rules, JobACL: { Namespace: name, JobID: name } };
   await withErrorPrefix('Error applying the policy: ', () =>
@@ -31,7 +35,10 @@ export async function applyJobPolicy(client: ApiClient, name: string, Rules: str
 export const hasSandbox = ({ Attributes }: Node): boolean =>
   Attributes?.['driver.node.isolation']?.includes('sandbox') === true;
 
-/** The fields of a task that runs an uploaded program in the sandbox. @param config - further settings of the driver */
+/**
+ * Builds the fields of a task that runs an uploaded program in the sandbox.
+ * @param config - further settings of the driver
+ */
 export const programTask = (
   { source, module }: ShippedProgram,
   config: Readonly<Record<string, unknown>>,

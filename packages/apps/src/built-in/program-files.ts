@@ -9,25 +9,27 @@ import { commonDirectory, listDependencies } from '../project/release.js';
 /** The files of a program, and its entry point relative to the root. */
 type ProgramFiles = FileTree & { readonly module: string };
 
-/** An upload, and the entry point in it. */
+/** The artifact source of an uploaded program, and its entry point. */
 export interface ShippedProgram {
   readonly source: string;
   readonly module: string;
 }
 
 /**
- * @param bundled - the private packages that the program imports. A tarball contains them, whereas a checkout has links to them.
+ * Lists the files that a program needs to run.
+ * @param bundled - the private packages that the program imports. A tarball contains them, whereas a checkout has links
+ * to them.
  * @throws an `Error` if a bundle lacks the program
  */
 export function listProgram(location: ProgramLocation, bundled: readonly string[] = []): ProgramFiles {
   const file = realpathSync(programFile(location));
   if (file.endsWith('.mjs'))
     return { ...listTree(dirname(file), (each) => each !== file), module: relativeName(dirname(file), file) };
-  // Outside of a bundle, it needs its package and those that it depends on.
+  // A program that is not bundled needs its package and that package's dependencies.
   const own = readPackage(
     file.slice(0, Math.max(...['dist', 'src'].map((name) => file.lastIndexOf(sep + name + sep)))),
   );
-  // In a checkout, the API client has a link to the part of the runtime that its tarball includes.
+  // In a checkout, the API client only links to the runtime package, which its tarball includes.
   const runtime = findPackage(
     '@steppe/runtime',
     realpathSync(findPackage('@steppe/api', own.directory) ?? own.directory),
@@ -44,7 +46,10 @@ export function listProgram(location: ProgramLocation, bundled: readonly string[
   return { root, entries: entries.filter(isNeeded), module: relativeName(root, file) };
 }
 
-/** Uploads a program to the namespace of the client, unless the region has it. @param name - part of the source, so a change restarts tasks */
+/**
+ * Uploads a program to the client's namespace, unless the region already has it.
+ * @param name - becomes part of the artifact source, so changing it restarts the tasks
+ */
 export async function sendProgram(client: ApiClient, files: ProgramFiles, name = 'program'): Promise<ShippedProgram> {
   const upload = await hashTree(name, files);
   await sendUploads({ client, report: () => undefined }, [upload]);

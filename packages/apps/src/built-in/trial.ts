@@ -7,13 +7,16 @@ import type { JobContent } from '../jobs/job-source.js';
 const MAX_OUTPUT_BYTES = 64 * 1_024;
 
 interface Trial {
-  /** The standard output of its task. */
+  /** The standard output of the job's task. */
   readonly output: string;
-  /** Absent if the task has succeeded. */
+  /** The reason why the task has failed, or `undefined` if it has succeeded. */
   readonly failure: string | undefined;
 }
 
-/** Runs a batch job of one task, and purges it. @returns `undefined` if it cannot be placed */
+/**
+ * Runs a batch job with one task, and then purges it.
+ * @returns `undefined` if the job cannot be placed
+ */
 export async function runTrial(session: Session, job: JobContent, onStart: () => void): Promise<Trial | undefined> {
   const { client } = session;
   const [id, task] = [job.Job.ID ?? '', job.Job.TaskGroups?.[0]?.Tasks?.[0]?.Name ?? ''];

@@ -4,13 +4,16 @@ import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import type { Terms } from '../terms.js';
 
-/** The name of the job and its service, which must be a DNS label. `@acme/shop` becomes `acme-shop`. */
+/** Returns the name of the job and its service, which must be a DNS label. `@acme/shop` becomes `acme-shop`. */
 export function serviceName({ directory, manifest }: Package, given: string | undefined): string {
   const words = (manifest.name || basename(directory)).toLowerCase().match(/[a-z\d]+/g) ?? [];
   return given ?? words.join('-');
 }
 
-/** @throws APP_SETTING_INVALID */
+/**
+ * Returns the name if it is a valid DNS label.
+ * @throws APP_SETTING_INVALID otherwise
+ */
 export function requireName(name: string, terms: Terms): string {
   if (/^[a-z\d][a-z\d-]{0,62}$/i.test(name) && !name.endsWith('-')) return name;
   throw appError(
@@ -19,7 +22,10 @@ export function requireName(name: string, terms: Terms): string {
   );
 }
 
-/** @throws APP_SETTING_INVALID */
+/**
+ * Refuses the wildcard namespace.
+ * @throws APP_SETTING_INVALID
+ */
 export function requireOneNamespace(namespace: string, terms: Terms): void {
   if (namespace === '*')
     throw appError('APP_SETTING_INVALID', `A service runs in one namespace: name it with ${terms.namespace}`);

@@ -8,37 +8,40 @@ import { checkSettings } from '../record/settings.js';
 import { TERMS, type Caller, type Terms } from '../terms.js';
 import type { AppChoice } from './app-choice.js';
 import { requireName, requireOneNamespace } from './app-name.js';
-import { checkTarget, placeOf, requireTarget } from './target-places.js';
+import { checkTarget, deploymentKeyOf, requireTarget } from './target-places.js';
 
 export interface AppRequest {
   readonly caller: Caller;
-  /** May be missing if the name is given. */
+  /** The project, which may be missing if `name` is given. */
   readonly project: Package | undefined;
   readonly name?: string | undefined;
   readonly target?: string | undefined;
-  /** Overrides that of `package.json`. */
+  /** Overrides the namespace in `package.json`. */
   readonly namespace?: string | undefined;
-  /** Where requests go unless something overrides it. Both are empty if nobody has chosen. */
+  /** The region and namespace of the caller's connection. Each is empty if nobody has chosen one. */
   readonly usual: { readonly region: string; readonly namespace: string };
-  /** Only for a build: what overrides the settings of `package.json`. */
+  /** Settings that override `package.json`. Only a build passes them. */
   readonly overrides?: PackageSettings | undefined;
 }
 
-/** @throws APP_PROJECT_INVALID, APP_SETTING_INVALID */
+/**
+ * Determines the name, namespace and settings of an app from the project and the caller's options.
+ * @throws APP_PROJECT_INVALID, APP_SETTING_INVALID
+ */
 export function chooseApp(request: AppRequest, report: Report): AppChoice {
   const { caller, project, target, usual, overrides } = request;
   const [terms, warn] = [TERMS[caller], messagesTo(report, 'warning')];
   const own = project === undefined ? {} : readPackageSettings(project, target);
-  const name = request.name ?? (project && placeOf(project, target).name);
+  const name = request.name ?? (project && deploymentKeyOf(project, target).name);
   if (name === undefined)
     throw appError(
       'APP_SETTING_INVALID',
       `Run this in the directory of the project, or name the app with ${terms.name}`,
     );
-  // A script passes an empty flag if its variable is not set.
+  // An empty flag counts as absent, because a script passes one if its variable is not set.
   const chosen = request.namespace || own.namespace;
   const namespace = chosen || usual.namespace;
-  // A program has read the app with its client already.
+  // A program has already read the app with its client, so the namespace cannot change any more.
   if (caller === 'program' && (own.namespace ?? usual.namespace) !== usual.namespace)
     throw appError(
       'APP_SETTING_INVALID',
@@ -67,10 +70,13 @@ export function chooseApp(request: AppRequest, report: Report): AppChoice {
   };
 }
 
-/** The namespace that a project names for itself. */
-export const namespaceOf = (project: Package): string | undefined => placeOf(project, undefined).namespace;
+/** Returns the namespace in a project's `package.json`, without any target. */
+export const namespaceOf = (project: Package): string | undefined => deploymentKeyOf(project, undefined).namespace;
 
-/** Reads the app for anything but a build. It may not have been deployed. @throws APP_REFUSED if it is not the one that is meant */
+/**
+ * Reads the chosen app for any operation other than a build. The app need not have been deployed.
+ * @throws APP_REFUSED if the job is not an app, or belongs to another target
+ */
 export async function readChosenApp({ client }: Session, choice: AppChoice): Promise<AppState> {
   const app = await readAppState(client, choice);
   requireNoOtherJob(app);

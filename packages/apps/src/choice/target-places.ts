@@ -1,4 +1,4 @@
-// Keeps the settings of a target away from the other deployments of its project.
+// This module keeps the settings of one target from being applied to another deployment of the same project.
 import type { Package } from '#workstation';
 import { appError } from '../errors.js';
 import { readPackageSettings, targetsOf } from '../project/package-settings.js';
@@ -7,41 +7,41 @@ import { TERMS, type Terms } from '../terms.js';
 import type { AppChoice } from './app-choice.js';
 import { serviceName } from './app-name.js';
 
-/** Where a deployment of a project is. */
-interface Place {
+/** The name and namespace under which a project or one of its targets is deployed. */
+interface DeploymentKey {
   readonly target: string | undefined;
   readonly name: string;
-  /** `undefined` if nobody has chosen one. */
+  /** The namespace, or `undefined` if nobody has chosen one. */
   readonly namespace: string | undefined;
 }
 
-export function placeOf(project: Package, target: string | undefined): Place {
+export function deploymentKeyOf(project: Package, target: string | undefined): DeploymentKey {
   const { name, namespace } = readPackageSettings(project, target);
   const base = serviceName(project, readPackageSettings(project, undefined).name);
   return { target, name: name ?? (target === undefined ? base : `${base}-${target}`), namespace };
 }
 
 /**
- * Refuses a name or a namespace that leads from a target to another deployment.
- * @returns the target, if `package.json` cannot decide that
+ * Refuses a name or a namespace that would point a target at another deployment of the project.
+ * @returns the target, if `package.json` alone cannot tell whether the app belongs to it
  * @throws APP_SETTING_INVALID
  */
 export function checkTarget(
   project: Package,
-  { target, name, namespace }: Place,
+  { target, name, namespace }: DeploymentKey,
   terms: Terms,
   warn: (message: string) => void,
 ): string | undefined {
   if (target === undefined) return undefined;
-  const own = placeOf(project, target);
+  const own = deploymentKeyOf(project, target);
   const isInOwnNamespace = own.namespace !== undefined && namespace === own.namespace;
-  const neighbours = [undefined, ...targetsOf(project)]
+  const siblings = [undefined, ...targetsOf(project)]
     .filter((each) => each !== target)
-    .map((each) => placeOf(project, each))
+    .map((each) => deploymentKeyOf(project, each))
     .filter((each) => !isInOwnNamespace || (each.namespace ?? 'default') === namespace);
-  const other = neighbours.find((each) => each.name === name);
+  const other = siblings.find((each) => each.name === name);
   if (other === undefined)
-    return name === own.name || name.endsWith(`-${target}`) || neighbours.length === 0 ? undefined : target;
+    return name === own.name || name.endsWith(`-${target}`) || siblings.length === 0 ? undefined : target;
   const owner = other.target === undefined ? 'the project without a target' : `the target "${other.target}"`;
   const isMoved = namespace !== own.namespace && (own.namespace !== undefined || namespace === other.namespace);
   if (name !== own.name || isMoved)
@@ -49,12 +49,15 @@ export function checkTarget(
       'APP_SETTING_INVALID',
       `"${name}" is the app of ${owner}. For the target "${target}", ${name === own.name ? terms.useOwnNamespace : terms.useOwnName(own.name)}, or change the target in package.json`,
     );
-  // That is right for a target such as production, or for one on another cluster.
+  // This is only a warning, because it is right for a target such as production, or for one on another cluster.
   if (other.namespace === namespace) warn(`the target "${target}" names the same app as ${owner}`);
   return undefined;
 }
 
-/** @throws APP_REFUSED unless the app has recorded the claimed target */
+/**
+ * Checks that an app has recorded the target that the caller has named.
+ * @throws APP_REFUSED otherwise
+ */
 export function requireTarget({ name, claimedTarget, caller }: AppChoice, spec: AppSpec | undefined): void {
   if (claimedTarget === undefined || spec?.target === claimedTarget) return;
   throw appError(
@@ -63,11 +66,11 @@ export function requireTarget({ name, claimedTarget, caller }: AppChoice, spec: 
   );
 }
 
-/** Whether a word is the name of a target, or the app or namespace that sets one apart from the project. */
+/** Whether a word is the name of a target, or an app name or namespace that only a target uses. */
 export function namesTarget(project: Package, word: string): boolean {
-  const { name, namespace } = placeOf(project, undefined);
+  const { name, namespace } = deploymentKeyOf(project, undefined);
   return targetsOf(project)
-    .map((target) => placeOf(project, target))
+    .map((target) => deploymentKeyOf(project, target))
     .some(
       (each) =>
         word === each.target ||

@@ -5,7 +5,10 @@ import { releaseAt, type AppState } from '../record/app-state.js';
 import { readJob } from '../record/deployed-job.js';
 import { codeAndValuesOf } from '../record/job-rights.js';
 
-/** The record lacks the release of a cron job that 0.4.0 has registered, so its code and values tell. */
+/**
+ * Fills in the release of cron jobs that 0.4.0 has registered. The app's record lacks it, so the job's code and values
+ * are compared with those of the serving release.
+ */
 export async function withCronReleases(client: ApiClient, { name, record, versions }: AppState): Promise<App> {
   const serving = versions.find(({ Version }) => releaseAt(record, Version)?.Version === record.Serving);
   const complete = async (task: App['CronTasks'][number]): Promise<App['CronTasks'][number]> => {

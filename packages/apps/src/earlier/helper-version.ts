@@ -1,4 +1,4 @@
-// An app keeps the helper with which it was deployed, unless that is faulty.
+// This module replaces faulty helpers. Otherwise, an app keeps the helper with which it was deployed.
 import type { Job, JobInput } from '@steppe/api';
 import { APP_META } from '@steppe/domain/apps/internal';
 import { isObject } from '@steppe/values/internal';
@@ -7,7 +7,10 @@ import { HELPER_DIRECTORY } from '../jobs/app-runtime.js';
 import type { ReleaseAction } from '../plan/plan.js';
 import type { Strings } from '../record/app-spec.js';
 
-/** The helper of 0.4.0 counts as version 1, and exits on some requests. Up to version 2, it serves the files of earlier releases without asking the app. */
+/**
+ * The current version of the helper. Version 1, from Steppe 0.4.0, exits on some requests. Versions 1 and 2 serve the
+ * files of earlier releases without asking the app.
+ */
 export const HELPER_VERSION = 3;
 
 export const FAULTY_HELPER =
@@ -21,10 +24,13 @@ interface Command {
 const isSite = ({ module, args }: Command): boolean =>
   typeof module === 'string' && module.startsWith(`${HELPER_DIRECTORY}/`) && Array.isArray(args) && args[0] === 'site';
 
-/** Whether the helper answers requests in a task: for a site, or for the hashed files of earlier releases. */
+/** Whether the helper answers requests in a task, either for a site or for the hashed files of earlier releases. */
 export const servesFiles = (command: Command, env: Strings): boolean => 'STEPPE_APP_ASSETS' in env || isSite(command);
 
-/** Whether a job needs today's helper. It may also come from `steppe deploy -output`. A site has no login. */
+/**
+ * Whether a job needs the current helper. This includes jobs from `steppe deploy -output`. Version 2 is good enough for
+ * a site, which has no login to bypass.
+ */
 export const hasFaultyHelper = ({ Meta, TaskGroups }: JobInput): boolean =>
   (TaskGroups ?? [])
     .flatMap(({ Tasks }) => Tasks ?? [])
@@ -34,7 +40,7 @@ export const hasFaultyHelper = ({ Meta, TaskGroups }: JobInput): boolean =>
         Number(Meta?.[APP_META.helper] ?? 1) < (isSite(Config ?? {}) ? 2 : HELPER_VERSION),
     );
 
-/** The entry point of a helper in a bundle, or in a checkout. */
+/** Matches the path of the helper's entry point, which differs between a bundle and a checkout. */
 const ENTRY_POINT = /(?<=(?:^local|\$\{NOMAD_TASK_DIR\})\/helper\/)[\w@./-]{1,200}/g;
 
 function replaceHelper<T>(value: T, { source, module }: ShippedProgram): T {
@@ -54,15 +60,17 @@ const jobWithHelper = <J extends JobInput>(job: J, helper: ShippedProgram): J =>
   TaskGroups: replaceHelper(job.TaskGroups ?? null, helper),
 });
 
-/** A release that copies a version, with another helper. All else stays as the servers have checked it. */
+/** Replaces the helper in a release that copies a job version. Everything else stays as the servers have checked it. */
 export const withHelper = (action: ReleaseAction, helper: ShippedProgram): ReleaseAction => ({
   ...action,
   job: jobWithHelper(action.job, helper),
   spec: replaceHelper(action.spec, helper),
 });
 
-/** For comparing releases, because another helper alone is no change that a user has made. */
+/**
+ * Blanks the helper of a job, so that a comparison of releases ignores it. A new helper is not a change by the user.
+ */
 export const withoutHelper = (job: Job): Job => jobWithHelper(job, { source: '', module: '' });
 
-export const judgeHelper = (job: Job): readonly string[] =>
+export const helperWarnings = (job: Job): readonly string[] =>
   hasFaultyHelper(job) ? [`${FAULTY_HELPER}. \`steppe deploy\` or \`steppe upgrade -jobs\` replaces that`] : [];

@@ -1,4 +1,5 @@
-// The settings that a stored specification can lack although its job has them, as after a change by 0.5.0. They are read from the job.
+// This module reads settings from a job that its stored specification may lack, for example after a change by Steppe
+// 0.5.0.
 import type { Job } from '@steppe/api';
 import { APP_META, restartsUnhealthy } from '@steppe/domain/apps/internal';
 import { tryDecodeJson, tryDecodeValue } from '@steppe/domain/decoding/internal';

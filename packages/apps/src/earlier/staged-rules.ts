@@ -1,4 +1,4 @@
-// Up to 0.6.0, the `.gitignore` of staged files has recorded the rules by which they were built.
+// Up to Steppe 0.6.0, the `.gitignore` of staged files recorded the rules by which they were built.
 import { BUILD_RULES } from '@steppe/domain/apps/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -6,10 +6,16 @@ import { STAGING } from '../project/project-files.js';
 
 const HEADING = '# Written by steppe deploy -output.\n';
 
-/** Without its comments, the command line of 0.6.0 would put keys into the next release, or all values into its build. */
+/**
+ * The comments must stay. Without them, the command line of 0.6.0 would put keys into the next release, or pass all
+ * values to its build.
+ */
 export const STAGING_IGNORE = `${HEADING}# Rules: ${BUILD_RULES.present}\n*\n`;
 
-/** `undefined` if the project has no staged files. Those of 0.4.0 and 0.5.0 look the same, so both count as the former. */
+/**
+ * Reads the rules by which a project's staged files were built, if it has any. Files from 0.4.0 and 0.5.0 look the
+ * same, so both count as 0.4.0.
+ */
 export function readStagedRules(project: string): number | undefined {
   const file = join(project, STAGING, '.gitignore');
   if (!existsSync(file)) return undefined;

@@ -1,10 +1,11 @@
-// The stored form of a specification. The command line of 0.6.0 requires `knowsRun` and `isLegacy`, and builds by `rules`.
+// This module writes the stored form of a specification. The command line of 0.6.0 requires `knowsRun` and `isLegacy`
+// in it, and builds by its `rules`.
 import type { JobInput } from '@steppe/api';
 import { BUILD_RULES, buildRulesOf } from '@steppe/domain/apps/internal';
 import type { AppSpec } from '../record/app-spec.js';
 import { splitTimeouts } from './later-settings.js';
 
-/** @param job - that of the release. After a revert or a change of values, it can have the mark of earlier rules */
+/** @param job - the release's job, which can have the mark of earlier rules after a revert or a change of values */
 export function encodeSpec(spec: AppSpec, job: JobInput): Readonly<Record<string, unknown>> {
   const rules = buildRulesOf(job.Meta);
   return {

@@ -1,13 +1,14 @@
-// The `backup` command of an app writes consistent copies of files, which are saved in place of those in its volumes.
+// An app's `backup` command writes consistent copies of files. This module has them saved in place of the originals in
+// the app's volumes.
 import { readdirSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 
-/** Relative to the allocation's directory. It has a directory for each volume. */
+/** The directory of the copies, relative to the allocation's directory. It has a subdirectory for each volume. */
 export const COPIES_DIRECTORY = 'tmp/backup';
-/** SQLite would apply the journals of the live database to the copy. */
+/** A copy also replaces SQLite's journal files, because SQLite would apply the live database's journal to the copy. */
 const REPLACED_SUFFIXES = ['', '-wal', '-shm', '-journal'];
 
-/** The arguments with which tar adds the copies, and leaves out what they replace from the directory that follows. */
+/** Builds the arguments with which tar adds the copies, and excludes their originals from the next directory. */
 export function withCopies(directory: string): readonly string[] {
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())

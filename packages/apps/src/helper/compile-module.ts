@@ -9,7 +9,11 @@ const DEADLINE_MINUTES = 60;
 const INTERMEDIATE =
   /^(?:node_modules|obj|obj\.target|\.deps|CMakeFiles|node_gyp_bins)$|^build-tmp-|\.(?:[oad]|mk|gypi)$|Makefile$/;
 
-/** @param directory - that of the package, in `local/sources` @returns the exit code */
+/**
+ * Runs the install script of a native module.
+ * @param directory - the package's directory, relative to `local/sources`
+ * @returns the exit code
+ */
 export async function compileModule(helper: string, local: string, directory: string): Promise<number> {
   setTimeout(() => {
     process.stderr.write(`The install script has not ended within ${DEADLINE_MINUTES} minutes.\n`);

@@ -11,7 +11,7 @@ import { runProgram, runShell } from './run-command.js';
 const WAIT_MS = 120_000;
 const RETRY_MS = 50;
 const LINGER_MS = 5_000;
-/** Ends the message of a command that another follows. */
+/** A command ends its message with this word if another command will follow. */
 const MORE = 'more';
 
 /** The path of a socket is limited to about 100 bytes. */
@@ -21,7 +21,8 @@ const exitAfter = (ms: number, code: number): NodeJS.Timeout => setTimeout(() =>
 
 /** Exits with the code of the command, or with 1 if that is killed or never comes. */
 export function holdAllocation(): void {
-  // The directory of an allocation outlasts it, and each night would leave another copy of the data.
+  // The copies are deleted on exit. The allocation's directory outlives the task, so each backup would leave one
+  // behind.
   const copies = join(process.env['NOMAD_ALLOC_DIR'] ?? '.', COPIES_DIRECTORY);
   process.on('exit', () => rmSync(copies, { recursive: true, force: true })).on('SIGTERM', () => process.exit(0));
   let deadline = exitAfter(WAIT_MS, 1);
@@ -38,11 +39,16 @@ export function holdAllocation(): void {
 export const runHeld = (helper: string, [program = '', ...args]: readonly string[]): Promise<number> =>
   whileHeld(() => (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args)));
 
-/** A backup has several commands, so the task waits for the next one. @param work - returns an exit code */
+/**
+ * Keeps the allocation's task alive while `work` runs. A backup has several commands, so the task then waits for the
+ * next one.
+ * @param work - returns an exit code
+ */
 export async function whileHeld(work: () => number | Promise<number>): Promise<number> {
   const socket = await connectToTask();
   const isBackup = 'STEPPE_BACKUP_DIR' in process.env;
-  // A backup has its own record, so an interrupted one must not also leave a failing job.
+  // A backup reports success in advance. Its result has a record of its own, so an interrupted one must not also leave
+  // a failed job.
   if (isBackup) await new Promise((resolve) => socket.write('0', resolve));
   const code = await work();
   await new Promise((resolve) => socket.write(isBackup ? MORE : `${code}`, resolve));

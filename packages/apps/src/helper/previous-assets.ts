@@ -10,24 +10,24 @@ interface Asset {
   /** The end of its URL. The start depends on the settings of the app. */
   readonly suffix: string;
   readonly file: string;
-  /** The same for a file of the present release that the app should treat alike. */
+  /** The URL suffix of a similar file in the current release, which the app should protect in the same way. */
   readonly peer: string;
 }
 
-/** Marks a request of the helper itself. Its value is a secret, followed by the address of the visitor. */
-const PROBE = 'x-steppe-probe';
-/** These headers of a visitor would change the status of a probe, or announce a body. */
-const NOT_PASSED = /^(?:if-|range$|content-length$|transfer-encoding$|expect$|upgrade$)/;
-const PROBES = new Agent({ maxSockets: 8 });
+/** This header marks the helper's own requests. Its value is a secret, followed by the visitor's address. */
+const PROBE_HEADER = 'x-steppe-probe';
+/** These headers of a visitor are not copied to a probe, because they would change its status or announce a body. */
+const OMITTED_HEADERS = /^(?:if-|range$|content-length$|transfer-encoding$|expect$|upgrade$)/;
+const PROBE_AGENT = new Agent({ maxSockets: 8 });
 
 /**
- * Answers requests for hashed files that only earlier releases have, if the app would. Copying the files would not do,
- * because some servers know only those of their own build.
- * @param assets - their directory, relative to the root of each release
+ * Serves the hashed files that only earlier releases have, if the app would let the visitor have them. Copying the
+ * files into the release would not work, because some servers serve only the files of their own build.
+ * @param assets - the directory of the hashed files, relative to the root of each release
  */
 export function servePreviousAssets(local: string, assets: string): void {
   const byName = listPrevious(realpathSync(local), assets);
-  // Any worker of a cluster may get the probe of another, so they inherit the secret.
+  // The secret is passed on in the environment, because any worker of a Node.js cluster may get another's probe.
   const secret = (process.env['STEPPE_APP_PROBE'] ??= randomUUID());
   // oxlint-disable-next-line typescript/unbound-method -- the proxy passes the server on
   Server.prototype.emit = new Proxy(Server.prototype.emit, {
@@ -35,7 +35,7 @@ export function servePreviousAssets(local: string, assets: string): void {
       const [event, request, response] = args;
       const passOn = (): unknown => Reflect.apply(emit, server, args);
       if (event !== 'request' || !/^(?:GET|HEAD)$/.test(request.method ?? '')) return passOn();
-      const [given, value] = String(request.headers[PROBE]).split(' ');
+      const [given, value] = String(request.headers[PROBE_HEADER]).split(' ');
       if (given === secret) {
         Object.defineProperty(request.socket, 'remoteAddress', { value, configurable: true });
         return passOn();
@@ -51,7 +51,7 @@ export function servePreviousAssets(local: string, assets: string): void {
   });
 }
 
-/** The files that only earlier releases have, by their base names. */
+/** Lists the files that only earlier releases have, by their base names. */
 function listPrevious(local: string, assets: string): ReadonlyMap<string, readonly Asset[]> {
   const list = (...release: readonly string[]): readonly (readonly [string, string])[] => {
     const directory = join(local, ...release, assets);
@@ -71,30 +71,35 @@ function listPrevious(local: string, assets: string): ReadonlyMap<string, readon
 }
 
 /**
- * Asks the app in the name of the visitor: it must lack the file, and serve a present one from the same place. The first answer alone
- * would not do, because a page can be a login as well as the fallback of a single-page app, and a 404 can come from a path that no login guards.
+ * Sends two probes with the visitor's headers. The app must lack the requested file, and must serve a current file from
+ * the same directory. The first probe alone is not enough: an HTML answer can be a login page as well as the fallback
+ * of a single-page app, and a 404 can come from a path that no login guards.
  */
 async function mayServe(request: IncomingMessage, { suffix, peer }: Asset, secret: string): Promise<boolean> {
   const { localAddress: host, localPort: port, remoteAddress } = request.socket;
-  const passed = Object.entries(request.headers).filter(([name]) => !NOT_PASSED.test(name));
-  const headers = { ...Object.fromEntries(passed), connection: 'close', [PROBE]: `${secret} ${remoteAddress}` };
-  const left = new AbortController();
-  request.once('close', () => left.abort());
-  const ask = async (end: string): Promise<'file' | 'none' | 'other'> => {
+  const passed = Object.entries(request.headers).filter(([name]) => !OMITTED_HEADERS.test(name));
+  const headers = { ...Object.fromEntries(passed), connection: 'close', [PROBE_HEADER]: `${secret} ${remoteAddress}` };
+  const disconnected = new AbortController();
+  request.once('close', () => disconnected.abort());
+  const sendProbe = async (end: string): Promise<'file' | 'none' | 'other'> => {
     const names = `${pathOf(request).slice(0, -suffix.length)}${end}`.split('/');
     const path = `${names.map(encodeURIComponent).join('/')}${/\?.*/.exec(request.url ?? '')?.[0] ?? ''}`;
-    const probe = get({ host, port, path, headers, agent: PROBES, signal: left.signal }).on('error', () => undefined);
+    const probe = get({ host, port, path, headers, agent: PROBE_AGENT, signal: disconnected.signal }).on(
+      'error',
+      () => undefined,
+    );
     const [reply] = (await once(probe, 'response')) as [IncomingMessage];
     reply.destroy();
     if (reply.statusCode === 200) return /^text\/html/i.test(reply.headers['content-type'] ?? '') ? 'none' : 'file';
     return reply.statusCode === 404 ? 'none' : 'other';
   };
-  return (await ask(suffix)) === 'none' && (await ask(peer)) === 'file';
+  return (await sendProbe(suffix)) === 'none' && (await sendProbe(peer)) === 'file';
 }
 
 /**
- * A shared cache would pass the file on without the login. Another token may have made that release, so none of its pages acts in the name
- * of the site. A worker would obey that policy too.
+ * Returns the headers for a file of an earlier release. It is private, because a shared cache would serve it without
+ * the login. It is sandboxed, because another token may have made that release. Scripts are exempt, because a web
+ * worker would obey that policy too.
  */
 const headersOf = ({ file }: Asset): OutgoingHttpHeaders => ({
   'Cache-Control': 'private, max-age=31536000, immutable',

@@ -5,8 +5,8 @@ import { join, sep } from 'node:path';
 import { tryStat } from './send-file.js';
 
 /**
- * The files below a directory by their paths in URLs, without hidden ones.
- * @param roots - the directories into which links may lead, without links in their own paths
+ * Lists the files below a directory by their URL paths, without hidden files.
+ * @param roots - the real paths of the directories into which links may lead
  */
 export function listPublicFiles(directory: string, roots: readonly string[]): ReadonlyMap<string, string> {
   const files = new Map<string, string>();

@@ -6,7 +6,7 @@ import { parseStrings } from './json-strings.js';
 
 const MANAGERS = ['npm', 'npx', 'pnpm', 'yarn', 'bun', 'bunx'];
 const NOT_FOUND = 127;
-/** The pipe is beyond the descriptors that scripts use. */
+/** The pipe gets descriptor 10, because shell scripts use the lower ones. */
 const STDIO: StdioOptions = [
   'inherit',
   'inherit',
@@ -29,7 +29,8 @@ export function runProgram(helper: string, program: string, args: readonly strin
   return new Promise((resolve) => {
     const end = (code: number | null, signal: NodeJS.Signals | null): void =>
       resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']);
-    // A shell ends at once on SIGTERM, but its commands need their time. The pipe closes when the last of them has ended.
+    // A shell exits at once on SIGTERM, while its commands may still be shutting down. So this waits for the pipe,
+    // which closes when the last of them has exited.
     spawn(program, args, { stdio: STDIO, env: { ...process.env, PATH } })
       .on('exit', (code, signal) => (isStopping || signal === 'SIGTERM' ? undefined : end(code, signal)))
       .on('close', end)
@@ -75,7 +76,7 @@ interface Call {
   readonly name: string;
   readonly args: readonly string[];
   readonly isExec: boolean;
-  /** Those of the package manager itself. */
+  /** The options for the package manager itself. */
   readonly options: readonly string[];
 }
 

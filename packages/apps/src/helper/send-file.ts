@@ -12,9 +12,9 @@ interface Range {
 }
 
 /**
- * Answers a `GET` or `HEAD` request with a file. A failure ends only its connection.
- * @param isEncoded - whether it stands in for the file without its ending `.br` or `.gz`
- * @returns false, without an answer, if the file is gone
+ * Answers a `GET` or `HEAD` request with a file. A failure ends only that connection.
+ * @param isEncoded - whether the file is a precompressed `.br` or `.gz` variant of the requested one
+ * @returns false, without sending a response, if the file no longer exists
  */
 export function sendFile(
   response: ServerResponse,
@@ -66,7 +66,10 @@ function rangeOf({ method, headers }: IncomingMessage, { size, mtime }: Stats): 
   return { start: Number(first), end: Math.min(size - 1, Number(last || size)) };
 }
 
-/** Visitors save these. Pages ask for other packed files by their full names, and leave the unpacking to the browser. */
+/**
+ * Archives are downloads, so they get no Content-Encoding. Other compressed files do, because pages request them by
+ * their full names and expect the browser to decompress them.
+ */
 const ARCHIVE = /\.(?:tar|cpio|img|iso|sql|dump)\.(?:br|gz)$/;
 
 function contentHeaders(file: string, isEncoded: boolean): OutgoingHttpHeaders {

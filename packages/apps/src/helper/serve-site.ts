@@ -13,8 +13,8 @@ const OPTIONS = {
 
 /**
  * Serves a directory on `PORT`.
- * @param args - `--assets` with the path of the hashed files, and `--all-pages`
- * @param volumes - the mounts to which links may lead
+ * @param args - the options `--assets`, with the path of the hashed files, and `--all-pages`
+ * @param volumes - the mounts into which links may lead
  */
 export function serveSite(directory: string, args: readonly string[], volumes: readonly string[]): void {
   const { values } = parseArgs({ args: [...args], options: OPTIONS });

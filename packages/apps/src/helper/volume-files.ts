@@ -8,10 +8,10 @@ import { withCopies } from './backup-copies.js';
 
 /** Inside of the volume, so that files get to their place without a copy. */
 const STAGE = '.steppe-restore';
-/** A restore that fails prints this if the volume is as it was. */
+/** A failed restore prints this marker if it has not changed the volume. */
 export const UNCHANGED = 'steppe-volume-unchanged';
 const FILES_CHANGED = 1;
-/** Unchanged files give the same bytes each time, which a repository of backups stores only once. */
+/** These options make unchanged files produce the same bytes each time, so that restic can deduplicate them. */
 const FORMAT = ['--posix', '--sparse', '--sort=name', '--pax-option=delete=atime,delete=ctime'];
 
 /** @returns the exit code */

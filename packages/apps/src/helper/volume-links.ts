@@ -2,7 +2,10 @@ import { mkdirSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { parseStrings } from './json-strings.js';
 
-/** Makes directories of the project lead to the mounts of its volumes. @param links - JSON, with targets by paths */
+/**
+ * Links directories of the project to the mounts of their volumes.
+ * @param links - a JSON object that maps each path to its target
+ */
 export function linkVolumes(local: string, links: string): void {
   for (const [name, target] of parseStrings(links)) {
     const path = join(local, name);

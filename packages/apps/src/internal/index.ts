@@ -45,7 +45,7 @@ export { readRequests } from '../status/app-requests.js';
 export { SAFE_TRAEFIK } from '../ingress/traefik-release.js';
 export { nanoseconds } from '../jobs/app-runtime.js';
 export { withSource } from '../jobs/job-source.js';
-export { describeAbsence, judgeCounts } from '../plan/change-warnings.js';
+export { describeAbsence, countWarnings } from '../plan/change-warnings.js';
 export { planAppChange } from '../plan/plan-change.js';
 export type { ChangeOf, FullPlan } from '../plan/plan.js';
 export { buildProject } from '../project/build-project.js';

@@ -19,7 +19,7 @@ export const inTask = (...parts: readonly string[]): string =>
 export const codeOf = ({ artifacts }: Pick<Runtime, 'artifacts'>): readonly Artifact[] =>
   artifacts.filter(({ destination }) => destination === APP_DIRECTORY);
 
-/** The region and the namespace, if the user has chosen them. */
+/** Returns the job's region and namespace, if the user has chosen them. */
 export const scopeFields = ({ scope: { region, namespace } }: Runtime): JobInput => ({
   ...(region !== undefined && { Region: region }),
   ...(namespace !== undefined && { Namespace: namespace }),
@@ -27,7 +27,7 @@ export const scopeFields = ({ scope: { region, namespace } }: Runtime): JobInput
 
 export const nanoseconds = (ms: number): number => Math.round(ms * 1e6);
 
-/** What the nodes of an app must have. */
+/** Returns the constraints that a node must meet to run an app. */
 export function constraintsOf({ isolation, platform, libc, abi }: Runtime): readonly Constraint[] {
   const [kernel, arch] = platform?.split('/') ?? [];
   const all = [
@@ -49,7 +49,7 @@ export function taskFields(
   runtime: Runtime,
   command: TaskCommand,
   variable: string,
-  more: TaskInput = {},
+  overrides: TaskInput = {},
 ): TaskGroupInput {
   const { isolation, artifacts, storedKeys, volumes, node } = runtime;
   const { module, args, workDir, heartbeat, run, cpu, memory } = command;
@@ -64,7 +64,7 @@ export function taskFields(
     VolumeMounts: volumes.map(({ source, destination }) => ({ Volume: source, Destination: destination })),
     ...valueFields({ ...runtime.env, ...command.env }, storedKeys, variable),
     Resources: { CPU: cpu, MemoryMB: memory },
-    ...more,
+    ...overrides,
   };
   const requests = volumes.map(({ source }) => [
     source,
@@ -73,7 +73,10 @@ export function taskFields(
   return { Volumes: Object.fromEntries(requests), Tasks: [task] };
 }
 
-/** How a task gets its environment. Only nodes of 0.6.0 need `error_on_missing_key`. @param keys - for each stored value, the key of its item */
+/**
+ * Builds the fields that give a task its environment. Only nodes of 0.6.0 need `error_on_missing_key`.
+ * @param keys - maps the name of each stored value to the key of its item
+ */
 export const valueFields = (defaults: Strings, keys: Strings, Path: string): Pick<TaskInput, 'Env' | 'Secrets'> => ({
   Secrets:
     Object.keys(keys).length === 0
@@ -82,6 +85,6 @@ export const valueFields = (defaults: Strings, keys: Strings, Path: string): Pic
   Env: withStored(defaults, keys),
 });
 
-/** HCL composes the characters of all texts, and a job must equal its source. */
+/** Normalizes all strings to Unicode NFC. HCL does the same, and a job must equal what its source parses to. */
 export const composed = (job: JobInput): JobInput =>
   JSON.parse(JSON.stringify(job), (_, value: unknown) => (typeof value === 'string' ? value.normalize() : value));

@@ -103,7 +103,7 @@ interface Part {
   readonly args: readonly string[];
   readonly launch?: JobInput;
   readonly meta?: Strings;
-  /** A duration; default: none. */
+  /** The time limit, as a duration. By default there is none. */
   readonly timeout?: string | undefined;
   /** Default: the code and the Node.js of the app. */
   readonly files?: readonly Artifact[];
@@ -136,7 +136,8 @@ function batchJob(
     ...(timeout !== undefined && { MaxRunDuration: nanoseconds(durationMs(timeout) ?? 0) }),
     RestartPolicy: { Attempts: 0, Mode: 'fail' },
     ReschedulePolicy: { Attempts: 0, Unlimited: false },
-    // A node that is cut off may still run the command. Only a cron task cannot wait for it, since later launches would wait too.
+    // A disconnected node may still run the command, so it is not replaced. A cron task is the exception, because its
+    // later launches would have to wait for that node too.
     Disconnect: launch?.Periodic === undefined ? { Replace: false } : null,
     ...taskFields({ ...runtime, artifacts }, command, variable, logs),
   };

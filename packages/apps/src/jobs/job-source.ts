@@ -1,4 +1,5 @@
-// Prints a job for people: for `-output`, and as the source that the servers store beside it. Nothing reads it back.
+// This module prints a job as HCL, for `-output` and as the source that the servers store with the job. Only people
+// read that text.
 import type { JobInput } from '@steppe/api';
 import { JOB_WIRE, type AnyWireField, type AnyWireSchema, type WireType } from '@steppe/domain';
 import { APP_META } from '@steppe/domain/apps/internal';
@@ -9,21 +10,24 @@ import { attributes, block, named } from './hcl-text.js';
 type Fields = Readonly<Record<string, unknown>>;
 type Attributes = Parameters<typeof attributes>[0];
 
-/** A job as a request has it. */
+/** A job and its source, as a request to register it contains them. */
 export interface JobContent {
   readonly Job: JobInput;
   readonly Submission?: { readonly Source: string; readonly Format: 'hcl2' };
 }
 
-/** What differs between the sources of apps and of the ingress. */
+/** The formatting choices that differ between the jobs of apps and the job of the ingress. */
 export interface SourceStyle {
-  /** By the name of a field, or by the first key of `meta`, with `=` if its value is empty. An empty one only sets the field apart. */
+  /**
+   * The comments to print above fields. A key is a field's name, or the first key of a `meta` block, followed by `=` if
+   * its value is empty. An empty comment only puts blank lines around the field.
+   */
   readonly comments: Readonly<Record<string, string>>;
-  /** Fields that a job file implies. */
+  /** The fields that are left out, because a job file implies them. */
   readonly implied: readonly string[];
-  /** Constant durations, which people write without seconds. */
+  /** The durations that are written without seconds, such as `1m`. */
   readonly inMinutes: readonly string[];
-  /** Maps that are written as objects, because only their keys can be quoted. */
+  /** The maps that are written as objects instead of blocks, because only an object's keys can be quoted. */
   readonly objects: readonly string[];
 }
 
@@ -43,7 +47,7 @@ export const withSource = (Job: JobInput, style = APP_STYLE): JobContent => ({
   Submission: { Source: jobSource(Job, style), Format: 'hcl2' },
 });
 
-/** The fields keep their order. */
+/** Prints a job as HCL, with its fields in their given order. */
 export const jobSource = ({ ID, ...fields }: JobInput, style = APP_STYLE): string =>
   `${named('job', ID ?? '', ...sectionsOf(JOB_WIRE, { ...fields, Name: null }, style))}\n`;
 
@@ -81,7 +85,7 @@ function attributeOf(field: AnyWireField, value: unknown, style: SourceStyle): A
 const schemaOf = (type: WireType): AnyWireSchema | undefined =>
   type.kind === 'object' ? type.schema : 'of' in type ? schemaOf(type.of) : undefined;
 
-/** `undefined` if the field is an attribute. */
+/** Prints a field as blocks, or returns `undefined` if the field is an attribute. */
 function blocksOf(field: AnyWireField, value: object, style: SourceStyle): readonly string[] | undefined {
   const { type, written } = field;
   const [name, schema] = [writtenName(field), schemaOf(type)];

@@ -15,7 +15,10 @@ const RESTARTS: TaskGroupInput = {
   ReschedulePolicy: { Delay: nanoseconds(5_000), MaxDelay: nanoseconds(60_000) },
 };
 
-/** The job with the processes of an app. @param marks - further keys of its `meta` */
+/**
+ * Builds the service job, which runs the processes of an app.
+ * @param marks - further entries for the job's `meta`
+ */
 export function serviceJob(spec: AppSpec, marks: Strings): JobInput {
   const { runtime, settings, domains, processes } = spec;
   const waits = settings.workersWait && processNamed(spec, 'web') !== undefined;
@@ -41,8 +44,9 @@ export function serviceJob(spec: AppSpec, marks: Strings): JobInput {
 }
 
 /**
- * A version of that job with other values. All else stays as the servers have checked it, because a weaker token may have written
- * its specification, and an edit or an earlier release must not be undone unseen.
+ * Copies a service job with other values. Everything else stays as the servers have checked it. The job is not rebuilt
+ * from its specification, because a less privileged token may have written that, and because an edit of the job must
+ * not be undone silently.
  */
 export function withValues(job: Job, keys: Strings): JobInput {
   const decoded = JOB_WIRE.decode(job, 'Job');
@@ -50,7 +54,7 @@ export function withValues(job: Job, keys: Strings): JobInput {
   const derived = withImplicitConstraints(bare).taskGroups.map(({ constraints }) => constraints);
   const TaskGroups = (job.TaskGroups ?? []).map((group, at) => ({
     ...group,
-    // The servers derive these anew, as for a deployment.
+    // Implicit constraints are removed, because the servers derive them again, as they do for a deployment.
     Constraints: (group.Constraints ?? []).filter(
       ({ LTarget, Operand, RTarget }) =>
         !derived[at]?.some(({ left, operand, right }) => left === LTarget && operand === Operand && right === RTarget),
@@ -64,7 +68,7 @@ export function withValues(job: Job, keys: Strings): JobInput {
   return { ...job, TaskGroups };
 }
 
-/** All that remains of the specification in a job that is edited, or in a job file of the user's. */
+/** Builds the job's `meta`. It is all that remains of the specification if the job is edited or exported. */
 function metaOf({ runtime, processes, entry, nodeSetting, target, framework, ...spec }: AppSpec): Strings {
   const { cron, cronTimeouts } = splitTimeouts(spec.cron);
   const { workDir, cpu, memory } = runtime;
@@ -94,7 +98,7 @@ function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): Ta
     Timeout: nanoseconds(checkTimeoutMs ?? CHECK_TIMEOUT_MS),
     Header: domain === undefined ? null : proxyHeaders(domain),
   };
-  // Proxies that route by tags may not know the results of checks.
+  // A canary gets other tags, because proxies that route by tags may not know the results of health checks.
   const tagging = tags.length === 0 ? {} : { Tags: tags, CanaryTags: hasCanary ? ['canary'] : null };
   const limit = checkTimeoutMs === undefined ? '' : ` ${checkTimeoutMs}ms`;
   const meta = {

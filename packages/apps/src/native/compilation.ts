@@ -18,7 +18,7 @@ export interface Compilable extends NativeModule {
 }
 
 export interface Compilation {
-  /** That of the upload with the result. It stands for the sources, their places and the system. */
+  /** The name of the upload with the result. It identifies the sources, their paths and the target system. */
   readonly name: string;
   /** The part of the release that the result replaces: what this machine has built. */
   readonly part: string;

@@ -8,7 +8,7 @@ import type { Targets } from '../project/target-nodes.js';
 import type { Runtime, Strings } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { findCompilable, needsCompiling, planCompilation, systemsLike, type Compilation } from './compilation.js';
-import { judgeModules } from './judge-modules.js';
+import { checkModules } from './check-modules.js';
 import { findNativeModules, runsOn } from './native-modules.js';
 import { listNodeGyp } from './node-gyp.js';
 import { assumedSystem, libcFamily, readSystems, USUAL_PLATFORMS, type NodeSystem } from './node-systems.js';
@@ -29,7 +29,7 @@ export interface Compiling {
   /** Where the app runs if any of them succeeds. */
   readonly appPlacement: Placement;
   readonly env: Strings;
-  /** Where this machine notes the jobs that it has started. */
+  /** The directory in which this machine records the compile jobs that it has started. */
   readonly cache: string;
   listTools(): Promise<FileTree>;
 }
@@ -100,7 +100,7 @@ export async function fitRelease(session: Session, release: Release, subject: Su
       ? each.binaries.length > 0
       : !compiles && systems.some((one) => needsCompiling(files, each, one)),
   );
-  const verdict = judgeModules([...others, ...unsettled], systems, targets.isolation);
+  const verdict = checkModules([...others, ...unsettled], systems, targets.isolation);
   const fitted = { placement: ofNode ?? { platform: verdict.platform }, warnings: [...failures, ...verdict.warnings] };
   if (!compiles) return { ...fitted, release: files.release };
 

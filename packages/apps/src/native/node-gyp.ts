@@ -7,7 +7,10 @@ import { listTree, readArchive, readPackage, type FetchPackage, type FileTree } 
 /** Its node-gyp runs on every Node.js that an app can have. */
 const PORTABLE_NPM = '10.9.3';
 
-/** Nodes need no npm, so they get the `node_modules` of one, which has node-gyp. @param version - that of their Node.js */
+/**
+ * Lists the `node_modules` of an npm, which include node-gyp. They are uploaded because nodes need not have npm.
+ * @param version - the version of Node.js on the nodes
+ */
 export async function listNodeGyp(
   version: string,
   environment: Environment,

@@ -8,7 +8,7 @@ export interface NodeSystem {
   readonly platform: string;
   /** `musl`, or `glibc` with its version if that is known. */
   readonly libc: string;
-  /** That of the Node.js that runs the app. */
+  /** The version of the Node.js that runs the app. */
   readonly version: string;
   /** Its `process.versions.modules`. */
   readonly abi: number | undefined;

@@ -35,7 +35,7 @@ export interface OwnNode {
   readonly version: string;
   /** The nodes that can run it, which share a platform and a family of C libraries. */
   readonly systems: readonly [NodeSystem, ...NodeSystem[]];
-  /** That of its upload. */
+  /** The name of the upload with this Node.js. */
   readonly name: string;
   /** Or the source of an upload that the app has. */
   readonly files: FileTree | string;
@@ -52,7 +52,7 @@ interface Choice {
   readonly environment: Environment;
 }
 
-interface Wish {
+interface VersionRequirement {
   readonly file: string;
   readonly range: string;
 }
@@ -77,28 +77,29 @@ export async function chooseNode(
 ): Promise<OwnNode | undefined> {
   const { app, targets, isStaged, setting } = choice;
   const current = setting === '' ? undefined : app.spec?.runtime.node;
-  const ofNodes = [...new Set(targets.nodes.flatMap((each) => attributeOf(each, 'version') ?? []))];
-  // A job file of the user's would lack the files of a Node.js that it has not asked for.
+  const nodeVersions = [...new Set(targets.nodes.flatMap((each) => attributeOf(each, 'version') ?? []))];
+  // An exported job follows `engines` and `.nvmrc` only if it already has its own Node.js. Otherwise the user's job
+  // file would lack the artifact.
   const follows = setting === undefined && (!isStaged || current !== undefined);
-  const wishes = await readWishes(choice, session, follows);
-  const unmet = (versions: readonly string[]): readonly Wish[] =>
-    wishes.filter(({ range }) => !versions.every((version) => allows(range, version)));
+  const requirements = await readRequirements(choice, session, follows);
+  const unmet = (versions: readonly string[]): readonly VersionRequirement[] =>
+    requirements.filter(({ range }) => !versions.every((version) => allows(range, version)));
   let own: OwnNode | undefined;
   let remedy = 'The setting "node" chooses the version';
   if (setting !== undefined && setting !== '') {
     const isSameName = validRange(setting) === null && setting === app.spec?.nodeSetting;
     const isKept = current !== undefined && (isSameName || allows(setting, current));
     own = await getNode(session, choice, isKept ? current : setting, warn);
-  } else if (follows && unmet(current === undefined ? ofNodes : [current]).length > 0) {
+  } else if (follows && unmet(current === undefined ? nodeVersions : [current]).length > 0) {
     try {
-      own = await getNode(session, choice, commonRange(wishes), warn);
+      own = await getNode(session, choice, commonRange(requirements), warn);
     } catch (error) {
       if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED') && !isSteppeError(error, 'APP_REFUSED')) throw error;
       remedy = errorMessage(error);
     }
   }
   if (current !== undefined) own ??= await getNode(session, choice, current, warn);
-  const running = own === undefined ? ofNodes : [own.version];
+  const running = own === undefined ? nodeVersions : [own.version];
   for (const { file, range } of unmet(running)) {
     const others = running.filter((version) => !allows(range, version)).join(', ');
     warn(
@@ -111,11 +112,11 @@ export async function chooseNode(
 }
 
 /** @param resolvesNames - whether to ask the mirror for the meaning of a name such as `lts/jod` */
-async function readWishes(
+async function readRequirements(
   { project, environment }: Choice,
   session: Session,
   resolvesNames: boolean,
-): Promise<readonly Wish[]> {
+): Promise<readonly VersionRequirement[]> {
   const path = ancestorsOf(project.directory)
     .filter((each) => isFile(join(each, '.nvmrc')))
     .find((each) => each === project.directory || isWorkspaceRoot(each));
@@ -145,8 +146,8 @@ async function readWishes(
 }
 
 /** If they contradict each other, the first decides. */
-function commonRange(wishes: readonly Wish[]): string {
-  const [first = '', second] = wishes.map(({ range }) => range);
+function commonRange(requirements: readonly VersionRequirement[]): string {
+  const [first = '', second] = requirements.map(({ range }) => range);
   if (second === undefined || !intersects(first, second)) return first;
   if (subset(second, first)) return second;
   return (validRange(first) ?? '')
@@ -183,7 +184,8 @@ async function getNode(
       return official;
     } catch (error) {
       if (!isSteppeError(error, 'APP_DOWNLOAD_FAILED')) throw error;
-      // Otherwise that token would only have to name a version that does not exist.
+      // If the mirror works, the upload is refused. Otherwise the other token could evade the check by naming a version
+      // that does not exist.
       if ((await resolveNodeVersion('node', [platform], options).catch(() => undefined)) !== undefined)
         throw appError(
           'APP_DOWNLOAD_FAILED',

@@ -7,7 +7,7 @@ import { readEntry, readPackage, relativeName } from '#workstation';
 import { appError } from '../errors.js';
 import { readInstallation } from '../project/packages.js';
 import { listRelease } from '../project/release.js';
-import { judgeModules } from './judge-modules.js';
+import { checkModules } from './check-modules.js';
 import { findNativeModules } from './native-modules.js';
 import { assumedSystem } from './node-systems.js';
 import { exchangePackages } from './platform-packages.js';
@@ -65,7 +65,7 @@ async function fit(given: Files, systems = [AMD64]) {
   return {
     texts,
     variants,
-    warnings: [...failures, ...judgeModules(findNativeModules(files), systems, 'sandbox').warnings],
+    warnings: [...failures, ...checkModules(findNativeModules(files), systems, 'sandbox').warnings],
   };
 }
 

@@ -58,7 +58,10 @@ const isUsersRevert = (release: AppRelease | undefined): release is AppRelease &
 const jobAt = ({ versions }: DeployedApp, version: number): Job | undefined =>
   versions.find(({ Version }) => Version === version);
 
-/** The version that first had the code and values of a release. Its origin is that of its code, so the values are compared. */
+/**
+ * Finds the first version that had both the code and the values of a release. `Origin` tracks only the code, so the
+ * values are compared here.
+ */
 function firstWithSame(app: DeployedApp, { Version, Origin }: AppRelease): number {
   const own = jobAt(app, Version);
   const hasSameValues = (other: Job | undefined): boolean =>
@@ -92,11 +95,12 @@ function lastGoodRelease(app: DeployedApp, keepsValues: boolean): number | undef
     const [next, first] = [releases[at - 1], firstWithSame(app, release)];
     if (isUsersRevert(next) && next.Origin < first) {
       unwanted.add(first);
-      // Whoever keeps the values, then or now, blames the code.
-      const left = jobAt(app, release.Version);
+      // A user who keeps the values, in that revert or in this one, rejects the code. So all versions with it are
+      // excluded.
+      const abandoned = jobAt(app, release.Version);
       const target = jobAt(app, next.Version);
-      const hasLeftCode = left && target && !isSameReleaseJob(withoutValues(left), withoutValues(target));
-      if (hasLeftCode === true && (keepsValues || hasKeptValues(app, next))) exclude(left, true);
+      const hasChangedCode = abandoned && target && !isSameReleaseJob(withoutValues(abandoned), withoutValues(target));
+      if (hasChangedCode === true && (keepsValues || hasKeptValues(app, next))) exclude(abandoned, true);
     }
     if (release.Outcome === 'deployed' && !unwanted.has(first))
       return releases.find((each) => each.Revertible && firstWithSame(app, each) === first)?.Version;

@@ -1,4 +1,5 @@
-// Whether a deployment may follow the changes that have overtaken it. Its author has not seen them, so it must undo none.
+// This module decides whether a deployment may go on after concurrent changes. Its author has not seen those changes,
+// so it must not undo any of them.
 import { changedValues } from '@steppe/domain/apps/internal';
 import { currentCommit, describeCommit } from '../project/commit.js';
 import type { AppState } from '../record/app-state.js';
@@ -6,7 +7,7 @@ import { specOf } from '../record/release-spec.js';
 import { currentKeys } from '../record/stored-values.js';
 import type { FullPlan } from './plan.js';
 
-/** @returns what has happened to the app, if no deployment may follow it unseen */
+/** Describes a concurrent change after which no deployment may go on automatically, if there was one. */
 export function findObstacle(before: AppState, now: AppState): string | undefined {
   if (before.job !== undefined && before.job.CreateIndex !== now.job?.CreateIndex) return 'somebody has destroyed it';
   const releases = releasesSince(before, now);
@@ -18,7 +19,10 @@ export function findObstacle(before: AppState, now: AppState): string | undefine
   return undefined;
 }
 
-/** @param before - the state of the earlier plan @returns the change since then that the new plan would undo */
+/**
+ * Describes a concurrent change that the new plan would undo, if there was one.
+ * @param before - the state on which the first plan was based
+ */
 export function findUndone(before: AppState, { app: now, action }: FullPlan): string | undefined {
   if (action.type !== 'release') return undefined;
   const { build, spec } = action;
@@ -29,7 +33,7 @@ export function findUndone(before: AppState, { app: now, action }: FullPlan): st
   const values = changedValues(currentKeys(before), currentKeys(now)).filter((name) => replaced.includes(name));
   if (values.length > 0) return `somebody has changed ${values.join(', ')}, which this deployment would undo`;
 
-  // The counts of another deployment are settings, which a later one may change.
+  // Counts that another deployment has set do not count as scaling, because a later deployment may change settings.
   const deployment = releasesSince(before, now).find(({ Kind }) => Kind === 'code');
   const deployed = now.versions.find(({ Version }) => Version === deployment?.Version);
   const unscaled = deployed === undefined ? before.spec : specOf(now.record, deployed);

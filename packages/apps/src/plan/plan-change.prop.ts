@@ -216,7 +216,7 @@ test('a revert that keeps the values returns to the last other code, only once, 
       const bad = steps.reduce(after, withCode(good, 'c'));
       const plan = planOf(bad, { kind: 'revert', keepValues: true });
       const reverted = after(bad, { kind: 'revert', keepValues: true });
-      expect(plan.unchosen).toBeUndefined();
+      expect(plan.unconfirmedRevert).toBeUndefined();
       expect(reverted.spec?.runtime.artifacts).toEqual(good.spec?.runtime.artifacts);
       expect(valuesOf(reverted)).toEqual(valuesOf(bad));
       expect(countsOf(reverted.job)['web']).toBe(countsOf(bad.job)['web']);
@@ -234,7 +234,7 @@ test('a revert asks if, and only if, it changes values', () => {
       fc.pre(app.versions.length > 1);
       const change = { kind: 'revert', to: at % (app.versions.length - 1) } as const;
       const plan = planOf(app, change);
-      expect(plan.unchosen === undefined).toBe(isDeepStrictEqual(valuesOf(after(app, change)), valuesOf(app)));
+      expect(plan.unconfirmedRevert === undefined).toBe(isDeepStrictEqual(valuesOf(after(app, change)), valuesOf(app)));
       expect(JSON.stringify(plan)).not.toContain(SECRET);
     }),
     RUNS,

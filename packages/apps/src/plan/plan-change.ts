@@ -6,7 +6,7 @@ import { withValues } from '../jobs/service-job.js';
 import { describeCommit } from '../project/commit.js';
 import { frameworkNamed } from '../project/frameworks.js';
 import type { ProjectBuild } from '../project/project-build.js';
-import { isEmbedded, judgeValues } from '../project/value-warnings.js';
+import { isEmbedded, valueWarnings } from '../project/value-warnings.js';
 import type { AppSpec, Strings } from '../record/app-spec.js';
 import {
   requireDeployed,
@@ -21,7 +21,7 @@ import { specOf } from '../record/release-spec.js';
 import { STOP_TIMEOUT_MS } from '../record/settings.js';
 import { assignItems, currentKeys, valuesAt, type Values } from '../record/stored-values.js';
 import { TERMS } from '../terms.js';
-import { judgeVolumes, requireVolumes } from '../volumes/own-volumes.js';
+import { checkVolumeChanges, requireVolumes } from '../volumes/own-volumes.js';
 import { chooseRevert } from './choose-revert.js';
 import { describeChanges, describeValues, kindOf } from './describe-changes.js';
 import type { ChangeOf, FullPlan } from './plan.js';
@@ -56,7 +56,7 @@ export function planAppChange(app: AppState, change: Change): FullPlan {
     ],
     warnings: [
       ...warnings,
-      ...judgeVolumes(app, spec, { allowsNew: action.allowsNewVolumes === true }),
+      ...checkVolumeChanges(app, spec, { allowsNew: action.allowsNewVolumes === true }),
       ...(spec.runtime.stopTimeoutMs > Math.max(STOP_TIMEOUT_MS, app.spec?.runtime.stopTimeoutMs ?? 0)
         ? [LONG_STOP]
         : []),
@@ -146,11 +146,11 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
   const keys = Object.fromEntries(Object.entries({ ...before, ...added }).filter(([name]) => !unset.includes(name)));
   const changed = changedValues(before, keys);
   const warnings = [
-    ...judgeValues(set),
+    ...valueWarnings(set),
     ...unset
       .filter((name) => !Object.hasOwn(before, name))
       .map((name) => `the app has no stored value ${name.split('=')[0]}`),
-    ...judgeEmbedded(spec, changed),
+    ...embeddedValueWarnings(spec, changed),
   ];
   if (job === undefined || spec === undefined) {
     if (set.size === 0) requireKnown(app);
@@ -164,7 +164,7 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
   const copy = changed.length === 0 ? job : withValues(job, keys);
   return {
     action: { type: 'release', kind: 'values', spec: withKeys(spec, keys), job: copy, items },
-    warnings: [...warnings, ...judgeCronSource(job, spec)],
+    warnings: [...warnings, ...checkCronSource(job, spec)],
   };
 }
 
@@ -174,7 +174,7 @@ const withKeys = (spec: AppSpec, storedKeys: Strings): AppSpec => ({
   givenNames: spec.givenNames?.filter((name) => spec.runtime.storedKeys[name] === storedKeys[name]),
 });
 
-function judgeEmbedded(spec: AppSpec | undefined, changed: readonly string[]): readonly string[] {
+function embeddedValueWarnings(spec: AppSpec | undefined, changed: readonly string[]): readonly string[] {
   const names = changed.filter((name) => isEmbedded(name, frameworkNamed(spec?.framework))).join(', ');
   return names === ''
     ? []
@@ -198,16 +198,16 @@ function draftRevert(app: DeployedApp, to: number | string | undefined, choice: 
   valuesAt(app, keepsValues ? current : earlier);
   const changed = changedValues(current, earlier);
   const action = { type: 'release', kind: 'revert', spec, job, items: {}, revertOf: job.Version } as const;
-  const warnings = judgeCronSource(job, spec);
+  const warnings = checkCronSource(job, spec);
   if (changed.length === 0) return { action, warnings, remark };
   if (!keepsValues) {
     const undone = `the changes to ${changed.join(', ')} since version ${job.Version}`;
-    const unchosen = `Nothing was reverted, because that would undo ${undone}, and an old value may have been revoked. Choose ${terms.keepValues} to return only to the code, or ${terms.revertValues} to bring back the old values too.`;
+    const unconfirmedRevert = `Nothing was reverted, because that would undo ${undone}, and an old value may have been revoked. Choose ${terms.keepValues} to return only to the code, or ${terms.revertValues} to bring back the old values too.`;
     const warning = `the revert undoes ${undone}; ${terms.keepValues} returns only to the code`;
-    return { action, warnings: [...warnings, warning], remark, ...(choice === undefined && { unchosen }) };
+    return { action, warnings: [...warnings, warning], remark, ...(choice === undefined && { unconfirmedRevert }) };
   }
   requireProcesses(job);
-  const lacking = changed.filter((name) => !Object.hasOwn(current, name)).join(', ');
+  const missingNames = changed.filter((name) => !Object.hasOwn(current, name)).join(', ');
   return {
     action: {
       ...action,
@@ -217,15 +217,15 @@ function draftRevert(app: DeployedApp, to: number | string | undefined, choice: 
     },
     warnings: [
       ...warnings,
-      ...(lacking === '' ? [] : [`version ${job.Version} had ${lacking}, which the app no longer has`]),
-      ...judgeEmbedded(spec, changed),
+      ...(missingNames === '' ? [] : [`version ${job.Version} had ${missingNames}, which the app no longer has`]),
+      ...embeddedValueWarnings(spec, changed),
     ],
     remark,
   };
 }
 
-/** Without a build, the cron tasks are derived from a job. */
-const judgeCronSource = (job: Job, { cron }: AppSpec): readonly string[] =>
+/** Checks that the cron jobs can be derived from the service job, as they must be in a release without a build. */
+const checkCronSource = (job: Job, { cron }: AppSpec): readonly string[] =>
   Object.keys(cron).length === 0 ? [] : requireDerivable(job);
 
 function draftScale({ job, spec, record }: DeployedApp, counts: Readonly<Record<string, number>>): Draft {

@@ -10,9 +10,9 @@ export type ChangeOf<Built> =
   | { readonly kind: 'code'; readonly build: Built; readonly newVolumes?: boolean | undefined }
   | { readonly kind: 'values'; readonly set?: Readonly<Record<string, string>>; readonly unset?: readonly string[] }
   /**
-   * `to` is a version of the job, or its tag. The default is the last release that was deployed and not taken back.
-   * With `keepValues`, the app keeps its values and counts, and the default is the last such release with other code.
-   * A revert that would change values is refused unless `keepValues` is true or false.
+   * `to` is a version of the job, or its tag. The default is the last release that was deployed and has not been
+   * reverted. With `keepValues`, the app keeps its values and counts, and the default is the last such release with
+   * other code. A revert that would change values is refused unless `keepValues` is true or false.
    */
   | { readonly kind: 'revert'; readonly to?: number | string | undefined; readonly keepValues?: boolean | undefined }
   | { readonly kind: 'scale'; readonly counts: Readonly<Record<string, number>> }
@@ -30,14 +30,16 @@ export interface FullPlan extends Plan {
   readonly action: Action;
   /** Tells the user what was chosen, or why there is nothing to do. */
   readonly remark?: string;
-  /** The refusal of a revert that changes values, until its caller has chosen that. */
-  readonly unchosen?: string | undefined;
+  /** The message with which a revert is refused if it would change values and the caller has not confirmed that. */
+  readonly unconfirmedRevert?: string | undefined;
 }
 
 type Action =
   | ReleaseAction
   | { readonly type: 'initial-values'; readonly keys: Strings; readonly items: Items }
-  /** Another version of the current release. Scaling in needs no room, so that it works on a full cluster. */
+  /**
+   * A new job version of the current release. Scaling in needs no free capacity, so that it works on a full cluster.
+   */
   | { readonly type: 'version'; readonly job: JobInput; readonly needsRoom: boolean }
   | { readonly type: 'none' | 'start' | 'stop' };
 
@@ -45,13 +47,13 @@ export interface ReleaseAction {
   readonly type: 'release';
   readonly kind: AppRelease['Kind'];
   readonly spec: AppSpec;
-  /** Without a build, it is a changed copy of a version, which keeps what others have edited. */
+  /** The service job. Without a build, it is a modified copy of an existing version, so edits by others are kept. */
   readonly job: JobInput;
   /** The values to store. */
   readonly items: Items;
   readonly build?: ProjectBuild;
   readonly allowsNewVolumes?: boolean;
   readonly revertOf?: number;
-  /** Whether a revert has other values than its version. */
+  /** Whether a revert keeps the current values instead of those of its target version. */
   readonly keepsValues?: boolean;
 }

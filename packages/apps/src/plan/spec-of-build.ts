@@ -19,12 +19,15 @@ import { processNamed, type AppSpec, type Process, type Strings } from '../recor
 import { IDLE_GROUP } from '../record/deployed-job.js';
 import type { ReleaseAction } from './plan.js';
 
-/** What a build is deployed as. @param storedKeys - for each value, the key of its item */
+/**
+ * Turns a build into the specification and the service job of a release.
+ * @param storedKeys - maps the name of each value to the key of its item
+ */
 export function releaseOf(build: ProjectBuild, storedKeys: Strings): Pick<ReleaseAction, 'job' | 'spec'> {
   const spec = specOfBuild(build, storedKeys);
   const restarted = build.app.job?.Meta?.[APP_META.restarted];
   const marks = { [APP_META.owner]: 'true', ...(restarted !== undefined && { [APP_META.restarted]: restarted }) };
-  // A job file of the user's is no app.
+  // An exported job is not marked as an app, because the user manages it.
   return { spec, job: serviceJob(spec, build.isStaged ? {} : marks) };
 }
 

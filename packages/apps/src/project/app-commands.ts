@@ -2,8 +2,14 @@ import { shellWord } from '@steppe/command-line';
 import { posix } from 'node:path';
 import type { Package } from '#workstation';
 import { appError } from '../errors.js';
-import { chooseBuild, judgeBuildScripts, judgeBuildSetting, stepsOfBuild, type BuildCommand } from './build-choice.js';
-import { judgeCommand } from './development-servers.js';
+import {
+  chooseBuild,
+  buildScriptWarnings,
+  buildSettingWarnings,
+  stepsOfBuild,
+  type BuildCommand,
+} from './build-choice.js';
+import { commandWarnings } from './development-servers.js';
 import { findMain, isForDevelopment, readStart, type Start } from './entry-point.js';
 import { findFramework, type Framework } from './frameworks.js';
 import type { CronTask, PackageSettings } from './package-settings.js';
@@ -96,8 +102,8 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     build,
     buildWarnings:
       settings.build === undefined
-        ? judgeBuildScripts(project, running, named !== undefined)
-        : judgeBuildSetting(project, settings.build),
+        ? buildScriptWarnings(project, running, named !== undefined)
+        : buildSettingWarnings(project, settings.build),
     buildSteps: earlier.buildSteps,
     // An operator in one line must not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),
@@ -111,15 +117,15 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
       ...(settings.releaseTimeout !== undefined && all.length === 0
         ? ['"releaseTimeout" has no effect without a pre-deploy step']
         : []),
-      ...workers.flatMap((each) => judgeWorker(project, each)),
+      ...workers.flatMap((each) => workerWarnings(project, each)),
     ],
   };
 }
 
-const judgeWorker = (project: Package, { name, run }: Worker): readonly string[] =>
+const workerWarnings = (project: Package, { name, run }: Worker): readonly string[] =>
   readLine(project, run)
     .slice(-1)
-    .flatMap((step) => judgeCommand(project, step, `the process "${name}"`, 'Run its module with node'));
+    .flatMap((step) => commandWarnings(project, step, `the process "${name}"`, 'Run its module with node'));
 
 /** Decides where the commands before the last one of a start script run. */
 function sortEarlierSteps(

@@ -4,7 +4,7 @@ import { readLine, readScript, type Step } from './start-script.js';
 /** A script of `package.json`, or a line for the shell. */
 export type BuildCommand = { readonly script: string } | { readonly line: string };
 
-export const OF_HEROKU = 'heroku-postbuild';
+export const HEROKU_SCRIPT = 'heroku-postbuild';
 
 /** The build that the project itself names. */
 export function chooseBuild(
@@ -12,7 +12,7 @@ export function chooseBuild(
   setting: string | false | undefined,
 ): BuildCommand | false | undefined {
   if (setting !== undefined) return setting !== false && { line: setting };
-  const script = [OF_HEROKU, 'build'].find((name) => Boolean(scripts[name]));
+  const script = [HEROKU_SCRIPT, 'build'].find((name) => Boolean(scripts[name]));
   return script === undefined ? undefined : { script };
 }
 
@@ -25,7 +25,7 @@ export function stepsOfBuild(project: Package, build: BuildCommand | false | und
  * Names the scripts that look like the build, and have commands that do not run.
  * @param hasBuild - whether a script is the whole build, so that names like `build:css` are its parts or variants
  */
-export function judgeBuildScripts(project: Package, steps: readonly Step[], hasBuild: boolean): readonly string[] {
+export function buildScriptWarnings(project: Package, steps: readonly Step[], hasBuild: boolean): readonly string[] {
   const running = new Set(steps.map(({ text }) => text));
   const isBuild = (name: string): boolean =>
     /^(?:build|heroku-(?:prebuild|postbuild|cleanup))$/.test(name) ||
@@ -41,13 +41,13 @@ export function judgeBuildScripts(project: Package, steps: readonly Step[], hasB
       (name) => isBuild(name) && !words.has(name) && readScript(project, name).some(({ text }) => !running.has(text)),
     )
     .map((name) => {
-      const reason = name === 'build' ? `, because "${OF_HEROKU}" takes its place` : '';
+      const reason = name === 'build' ? `, because "${HEROKU_SCRIPT}" takes its place` : '';
       return `the script "${name}" is not run${reason}. To choose, set "build" under "steppe" in package.json to a command, such as "npm run ${name}", or to false`;
     });
 }
 
 /** It is no error, because a script can have the name of a program. */
-export function judgeBuildSetting({ manifest: { scripts } }: Package, setting: string | false): readonly string[] {
+export function buildSettingWarnings({ manifest: { scripts } }: Package, setting: string | false): readonly string[] {
   if (setting === false || !Object.hasOwn(scripts, setting) || scripts[setting] === setting) return [];
   return [`the setting "build" is a command. To run the script "${setting}", write "npm run ${setting}"`];
 }

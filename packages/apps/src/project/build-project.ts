@@ -31,9 +31,9 @@ import { describeRelease } from './release-notices.js';
 import { hashFiles, stageFiles } from './ship-files.js';
 import { describeOutsideLinks } from './site-links.js';
 import { findTargets, type Targets } from './target-nodes.js';
-import { judgeEnvFiles, judgeValues } from './value-warnings.js';
+import { envFileWarnings, valueWarnings } from './value-warnings.js';
 
-/** What the steps of a build share. */
+/** The context that all steps of a build share. */
 interface Context extends Session {
   readonly app: AppState;
   readonly request: BuildRequest;
@@ -41,29 +41,29 @@ interface Context extends Session {
   readonly warn: (text: string) => void;
 }
 
-/** What does not change when a build is adapted to a later state of its app. */
+/** The results of a build that are reused when it is adapted to a later state of the app. */
 interface Built extends OwnCommit {
-  /** The values that its scripts have got; `undefined` if none has run. */
+  /** The values that were passed to the build scripts, or `undefined` if no script has run. */
   readonly passed: Values | undefined;
   readonly sources: readonly string[];
 }
 
-/** Builds the project of an app, and hashes its files. It only reads from the region. */
+/** Builds the project of an app, and hashes its files. It writes nothing to the region. */
 export function buildProject(session: Session, app: AppState, request: BuildRequest): Promise<ProjectBuild> {
   const warned = new Set<string>();
-  /** Of a repetition, only new warnings are of interest. */
+  /** When a build is adapted to a later state, only warnings that have not been shown yet are reported. */
   const run = ({ report, ...rest }: Session, state: AppState, earlier?: Built): Promise<ProjectBuild> => {
     const reportNew: Report = (event) => {
-      const isNews = event.type === 'warning' && !warned.has(event.message);
-      if (isNews) warned.add(event.message);
-      if (isNews || earlier === undefined) report(event);
+      const isNewWarning = event.type === 'warning' && !warned.has(event.message);
+      if (isNewWarning) warned.add(event.message);
+      if (isNewWarning || earlier === undefined) report(event);
     };
     return assemble({ ...rest, report: reportNew }, state, request, { earlier, run });
   };
   return run(session, app);
 }
 
-interface Repetition {
+interface Adaptation {
   readonly earlier: Built | undefined;
   readonly run: (session: Session, app: AppState, earlier: Built) => Promise<ProjectBuild>;
 }
@@ -71,19 +71,19 @@ interface Repetition {
 async function assemble(
   session: Session,
   app: AppState,
-  asked: BuildRequest,
-  { earlier, run: repeat }: Repetition,
+  original: BuildRequest,
+  { earlier, run: repeat }: Adaptation,
 ): Promise<ProjectBuild> {
-  const request = { ...asked, values: mergeValues(app, asked) };
+  const request = { ...original, values: mergeValues(app, original) };
   const { project, settings: chosen, values, environment, isStaged = false } = request;
   const [terms, warn] = [TERMS[app.caller], messagesTo(session.report, 'warning')];
   const context = { ...session, app, request, terms, warn };
   requireReplaceable(context);
   checkValues(values ?? new Map(), terms);
-  // What another change has done meanwhile is judged with the new plan.
-  if (earlier === undefined) refuseStaleValues(app, asked);
-  judgeValues(asked.values ?? new Map()).forEach(warn);
-  describeKeptValues(app, asked).forEach(warn);
+  // When a build is adapted, the new plan checks for concurrent changes of values instead.
+  if (earlier === undefined) refuseStaleValues(app, original);
+  valueWarnings(original.values ?? new Map()).forEach(warn);
+  describeKeptValues(app, original).forEach(warn);
   const volumes = planVolumes(app, chosen.volumes ?? {}, project.directory, isStaged);
   const installation = readInstallation(project);
   const commit = earlier?.commit ?? (await readCommit(project.directory, environment));
@@ -94,7 +94,7 @@ async function assemble(
       'APP_REFUSED',
       `Nothing was deployed, because the app has ${describeCommit(replaces)}. To go back on purpose, deploy with ${terms.allowOlder}.`,
     );
-  // That is usual in CI, so it is no warning.
+  // An unknown relation is only a notice, because it is normal with the shallow clones of CI.
   if (replaces?.relation === 'unknown')
     session.report({ type: 'notice', message: `The app has ${describeCommit(replaces)}` });
   const targets = await readTargets(context);
@@ -113,7 +113,7 @@ async function assemble(
     warn(text);
   };
   const trusts = await readTrust(session.client, app);
-  const kept = keptSettings(app, trusts, asked);
+  const kept = keptSettings(app, trusts, original);
   kept.warnings.forEach(addCaveat);
   const place = { app, targets, isStaged, environment };
   const nodeSetting = chosen.node ?? app.spec?.nodeSetting;
@@ -131,7 +131,7 @@ async function assemble(
     warn(`the site follows no link out of its directory. Copy the files of these into it: ${outsideLinks}`);
   const isNewProgram = app.spec === undefined && isProgram(packaged, entry === undefined ? commands.start : undefined);
   const privatePort = commands.hasWeb ? await choosePrivatePort(context, domains) : undefined;
-  // A job file of the user's may be that of an app which has long been running.
+  // An exported job does not get the default `restartUnhealthy` of new apps, because it may have long been running.
   const settings = settingsOf(
     {
       ...(isStaged && !kept.spec && { restartUnhealthy: false }),
@@ -175,7 +175,7 @@ async function assemble(
     entry,
     commit,
     lineage,
-    givenNames: givenNamesAfter(app, asked),
+    givenNames: givenNamesAfter(app, original),
     replaces,
     isStaged,
     values: values && (() => values),
@@ -189,7 +189,7 @@ async function assemble(
   return build;
 }
 
-/** Refuses to build for an app or a job that the caller has not meant. */
+/** Refuses to build if the deployment would replace another target's app, or a job that is not an app. */
 function requireReplaceable({ app, request, terms }: Context): void {
   const { force = false, isStaged = false } = request;
   if (app.spec !== undefined && !force) requireTarget(request, app.spec);
@@ -200,7 +200,11 @@ function requireReplaceable({ app, request, terms }: Context): void {
     );
 }
 
-/** @returns the values that they have got @throws APP_CHANGED if they have run already, with other values */
+/**
+ * Runs the build scripts, unless an earlier pass has run them.
+ * @returns the values that were passed to the scripts
+ * @throws APP_CHANGED if the scripts have already run with other values
+ */
 async function runScripts(
   context: Context,
   installation: Installation,
@@ -214,7 +218,7 @@ async function runScripts(
   if (values === undefined && (allowed === 'public' || allowed.length > 0))
     warn(`the build lacks the stored values, because the token may not read the variable ${variablePath(app.name)}`);
   commands.warnings.forEach(warn);
-  if (values !== undefined) judgeEnvFiles(project.directory, values, commands.framework, terms).forEach(warn);
+  if (values !== undefined) envFileWarnings(project.directory, values, commands.framework, terms).forEach(warn);
   const options = { ...context, values: values ?? new Map<string, string>(), allowed, commands, environment };
   if (earlier === undefined) return request.skipsBuild === true ? undefined : runBuilds(installation, options);
   if (earlier.passed === undefined) return undefined;
@@ -225,7 +229,10 @@ async function runScripts(
   return passed;
 }
 
-/** Writes out what nodes would decide, because those of 0.6.0 do not. The ingress also serves apps without a domain. */
+/**
+ * Decides whether the port is private. The job states that explicitly, because nodes of 0.6.0 do not derive it. An app
+ * without a domain can get a private port too, because the ingress serves all apps of its namespaces.
+ */
 async function choosePrivatePort(
   { client, app, request }: Context,
   domains: readonly string[],

@@ -5,32 +5,35 @@ import type { Framework } from './frameworks.js';
 import { isEmbedded } from './value-warnings.js';
 
 /** These would make this machine run other code, or send its requests elsewhere. No such list is complete, hence `buildEnv`. */
-const OF_THE_MACHINE = [
+const TOOL_VARIABLES = [
   /^(?:PATH|HOME|SHELL|ENV|IFS|CDPATH|PS4|SHELLOPTS|COMSPEC|PATHEXT|TMPDIR|TE?MP|PORT|CC|CXX|PREFIX|ZDOTDIR)$/i,
   /^(?:TAR_OPTIONS|ZIPOPT|MAKEFILES|(?:MAKE|GNUMAKE|GO|RUST|C|CXX|CPP|LD)FLAGS|RUBYOPT|RUBYLIB|GCONV_PATH|WGETRC|CURL_HOME)$/i,
   /^(?:(?:JAVA_TOOL|_JAVA|JDK_JAVA)_OPTIONS|RSYNC_RSH|RSYNC_CONNECT_PROG|SSH_ASKPASS|RUSTC_WRAPPER)$/i,
   /^(?:NODE_(?!ENV$)|NPM_|PNPM_|YARN_|BUN_|COREPACK_|LD_|DYLD_|BASH|GIT_(?:CONFIG|SSH|EXEC|DIR|EXTERNAL|ASKPASS|PROXY)|XDG_|SSL_CERT|OPENSSL_|PYTHON|PERL|NAPI_|NOMAD_|STEPPE_)/i,
   /_(?:PROXY|BINARY|BINARY_PATH|LIBRARY|MIRROR)$/i,
 ];
-/** Frameworks expose these to browsers. That of Gatsby is missing, because it also begins the names of its own settings. */
+/**
+ * Frameworks expose values with these prefixes to browsers. `GATSBY_*` is left out, because Gatsby's own settings have
+ * that prefix too.
+ */
 const PUBLIC = ['VITE_*', 'PUBLIC_*', 'NEXT_PUBLIC_*', 'NUXT_PUBLIC_*', 'EXPO_PUBLIC_*', 'REACT_APP_*', 'VUE_APP_*'];
 const SETTING = '"buildEnv" under "steppe" in package.json';
 
-/** Names, and beginnings of names followed by `*`; or only the values that frameworks expose to browsers. */
+/** The values that a build may get: a list of names and of prefixes that end in `*`, or only the public values. */
 export type AllowedValues = readonly string[] | 'public';
 
-export const controlsPrograms = (name: string): boolean => OF_THE_MACHINE.some((pattern) => pattern.test(name));
+export const controlsPrograms = (name: string): boolean => TOOL_VARIABLES.some((pattern) => pattern.test(name));
 
 const matches = (pattern: string, name: string): boolean =>
   pattern === name || (pattern.endsWith('*') && name.startsWith(pattern.slice(0, -1)) && !controlsPrograms(name));
 
 export const isPublic = (name: string): boolean => PUBLIC.some((pattern) => matches(pattern, name));
 
-/** The entries of `buildEnv` that keep the public ones among these values in the build. */
+/** Returns the `buildEnv` patterns that match the public values among these names. */
 export const publicPatternsOf = (names: readonly string[]): readonly string[] =>
   PUBLIC.filter((pattern) => names.some((name) => matches(pattern, name)));
 
-/** The values of a deployment that its build gets. */
+/** Selects the values of a deployment that are passed to its build. */
 export function chooseBuildValues(
   values: ReadonlyMap<string, string>,
   { allowed, framework }: { readonly allowed: AllowedValues; readonly framework: Framework | undefined },

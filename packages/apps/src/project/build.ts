@@ -16,13 +16,16 @@ interface BuildOptions extends Session {
   readonly terms: Terms;
   /** The values of the deployment. */
   readonly values: ReadonlyMap<string, string>;
-  /** Those of them that the build may get. */
+  /** The values that the build may get. */
   readonly allowed: AllowedValues;
   readonly commands: AppCommands;
   readonly environment: Environment;
 }
 
-/** Builds the workspace dependencies of a project, and then the project. @returns the values that a script has got, if any has run */
+/**
+ * Builds the workspace dependencies of a project, and then the project.
+ * @returns the values that were passed to the scripts, or `undefined` if no script has run
+ */
 export async function runBuilds(
   installation: Installation,
   { values, allowed, commands, environment, ...session }: BuildOptions,
@@ -69,8 +72,8 @@ export const listBuilds = (
   { build }: AppCommands,
 ): readonly { readonly command: BuildCommand; readonly cwd: string }[] =>
   local.flatMap((each) => {
-    const ofDependency = build !== false && Boolean(each.manifest.scripts['build']) && { script: 'build' };
-    const command = each === project ? build : ofDependency;
+    const dependencyBuild = build !== false && Boolean(each.manifest.scripts['build']) && { script: 'build' };
+    const command = each === project ? build : dependencyBuild;
     return command === undefined || command === false ? [] : [{ command, cwd: each.directory }];
   });
 

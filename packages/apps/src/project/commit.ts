@@ -5,21 +5,24 @@ import { LINEAGE, type Lineage } from '../record/app-spec.js';
 
 const GIT_TIMEOUT_MS = 5_000;
 const MAX_ANCESTORS = 50;
-/** Whoever submits a release chooses its commit, so no other text reaches Git or a message. */
+/** The recorded commit is untrusted input, so only text that matches this pattern is passed to Git or printed. */
 const COMMIT = /^([\da-f]{7,64})(\+changes)?$/;
 
-/** A commit of an app that the commit of a project is not known to include. */
+/** A deployed commit that the project's commit is not known to include. */
 export interface OtherCommit {
   readonly commit: string;
-  /** `changed` is the same commit with changes. The repository lacks a `missing` one, and has too little history for an `unknown` one. */
+  /**
+   * How the deployed commit relates to the project's. `changed` is the same commit with uncommitted changes. `missing`
+   * means that the repository lacks the commit, and `unknown` that it has too little history to tell.
+   */
   readonly relation: 'newer' | 'changed' | 'diverged' | 'missing' | 'unknown';
 }
 
-/** The function resolves with the output, or with `undefined` if Git has failed. */
+/** Returns a function that runs Git in a directory. It resolves with the output, or with `undefined` if Git fails. */
 const gitIn =
   (cwd: string, environment: Environment) =>
   (...args: readonly string[]): Promise<string | undefined> => {
-    // A partial clone would ask its remote for a commit that it lacks.
+    // Without this variable, a partial clone would fetch a missing commit from its remote.
     const env = { ...environment, GIT_NO_LAZY_FETCH: '1' };
     return captureProgram('git', ['--no-optional-locks', ...args], { cwd, env, timeoutMs: GIT_TIMEOUT_MS }).then(
       ({ stdout, code }) => (code === 0 ? stdout.toString().trim() : undefined),
@@ -35,10 +38,10 @@ export async function readCommit(cwd: string, env: Environment): Promise<string>
   return (await git('status', '--porcelain', '--untracked-files=no')) ? `${commit}+changes` : commit;
 }
 
-/** `undefined` without a repository. */
+/** Reads the time and the nearest ancestors of the project's commit. Returns `undefined` outside of a repository. */
 export async function readLineage(cwd: string, env: Environment): Promise<Lineage | undefined> {
   const git = gitIn(cwd, env);
-  // Even a clone of one commit knows the names of its parents.
+  // The parents are read from the commit object, because even a shallow clone of one commit has them there.
   const [header = ''] = (await git('cat-file', 'commit', 'HEAD'))?.split('\n\n') ?? [];
   const lines = header.split('\n').map((line) => line.split(' '));
   const time = Number(lines.find(([field]) => field === 'committer')?.at(-2));
@@ -53,16 +56,19 @@ const abbreviate = (commit: string): string => commit.slice(0, 12);
 const currentRelease = ({ Releases }: App): AppRelease | undefined =>
   Releases.find(({ Outcome }) => Outcome === 'deployed' || Outcome === 'pending');
 
-/** The commit that serves, or is being rolled out; empty if it is unknown. */
+/** Returns the commit that is serving or being rolled out, or an empty string if it is unknown. */
 export const currentCommit = (record: App): string => currentRelease(record)?.Commit ?? '';
 
-/** What a project knows of its commit. */
+/** The project's commit, and its lineage if there is a repository. */
 export interface OwnCommit {
   readonly commit: string;
   readonly lineage: Lineage | undefined;
 }
 
-/** @returns `undefined` if the own commit includes that of the app, or if one of them is unknown */
+/**
+ * Compares the project's commit with the deployed one.
+ * @returns `undefined` if the project's commit includes the deployed one, or if either is unknown
+ */
 export async function compareCommits(
   cwd: string,
   env: Environment,
@@ -81,13 +87,16 @@ export async function compareCommits(
   if (own.lineage?.ancestors.includes(abbreviate(theirs)) === true || (await isAncestor(theirs, ours)))
     return undefined;
   if (await isAncestor(ours, theirs)) return { commit, relation: 'newer' };
-  const isWhole = (await git('rev-parse', '--is-shallow-repository')) === 'false';
-  if (isWhole && (await git('cat-file', '-t', theirs)) === 'commit') return { commit, relation: 'diverged' };
+  const hasFullHistory = (await git('rev-parse', '--is-shallow-repository')) === 'false';
+  if (hasFullHistory && (await git('cat-file', '-t', theirs)) === 'commit') return { commit, relation: 'diverged' };
   if (isRecordedAsOlder(record, [ours, theirs], own.lineage)) return { commit, relation: 'newer' };
-  return { commit, relation: isWhole ? 'missing' : 'unknown' };
+  return { commit, relation: hasFullHistory ? 'missing' : 'unknown' };
 }
 
-/** Decides for a clone that has not been pulled, a shallow one, or none. A rebase gives its commits a later time, so they pass. */
+/**
+ * Whether the app's record shows that our commit is older than the deployed one. This decides if Git cannot, as in a
+ * stale or shallow clone. Rebased commits get a later commit time, so they do not count as older.
+ */
 function isRecordedAsOlder(record: App, [ours, theirs]: readonly [string, string], own: Lineage | undefined): boolean {
   const other = tryDecodeValue(LINEAGE, currentRelease(record)?.Spec?.['lineage']);
   if (other?.ancestors.includes(abbreviate(ours)) === true) return true;

@@ -23,7 +23,7 @@ const FOR_DEVELOPMENT = /^(?:dev|develop|vite:dev|watch|--(?:dev|watch|hot|hmr))
 export const IN_WORKSPACE = 'This is the root of a workspace. Name the directory of a package: steppe deploy DIRECTORY';
 
 /** Warns about a command that is shipped, and that should not keep an app running. */
-export function judgeCommand(project: Package, step: Step, subject: string, advice: string): readonly string[] {
+export function commandWarnings(project: Package, step: Step, subject: string, advice: string): readonly string[] {
   const words = step.words ?? step.text.split(/\s+/);
   // `node node_modules/vite/bin/vite.js` is `vite`.
   const script = words[0] === 'node' ? words.findIndex((word, at) => at > 0 && !word.startsWith('-')) : 0;

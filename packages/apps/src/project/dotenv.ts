@@ -41,7 +41,7 @@ export function parseDotenv(text: string): Map<string, string> {
 
 const isBlank = (line: string): boolean => /^\s*(?:#|$)/.test(line);
 
-/** The values for a deployment, which sets `PORT` itself. */
+/** Parses a file of values. `PORT` is dropped with a warning, because the deployment sets it. */
 export function parseValuesFile(text: string, report: Report): Values {
   const values = parseDotenv(text);
   if (values.delete('PORT')) report({ type: 'warning', message: portIgnored(TERMS.command) });

@@ -3,7 +3,7 @@ import { dirname, join, posix } from 'node:path';
 import { isWorkspaceRoot, type Package } from '#workstation';
 import { appError } from '../errors.js';
 import type { Terms } from '../terms.js';
-import { IN_WORKSPACE, judgeCommand } from './development-servers.js';
+import { IN_WORKSPACE, commandWarnings } from './development-servers.js';
 import { findFramework, findOutput, isLauncher, type Framework } from './frameworks.js';
 import {
   capitalized,
@@ -84,7 +84,10 @@ export function inDirectory(step: Step, directory: string): Step {
   return isThere === true ? step : { ...step, directory };
 }
 
-/** Call it after the build. @param given - the setting `entry` */
+/**
+ * Finds the module or site that the web process runs. The project must already be built.
+ * @param given - the setting `entry`
+ */
 export function findEntryPoint(
   project: Package,
   given: string | undefined,
@@ -130,7 +133,7 @@ function chooseEntry(project: Package, framework: Framework | undefined, { start
     const command = readNodeCommand(project, step, start.subject);
     if (command === undefined)
       throw appError('APP_PROJECT_INVALID', refusal(project, start.subject, step, nameFile(terms)));
-    const warnings = [...command.warnings, ...judgeCommand(project, step, start.subject, nameOutput)];
+    const warnings = [...command.warnings, ...commandWarnings(project, step, start.subject, nameOutput)];
     return { ...PLAIN, ...command, warnings, tools: findTools(project, [step]) };
   }
   const module = findMain(project);

@@ -1,4 +1,4 @@
-// How the values that a deployment is given combine with those that its app has.
+// This module merges the values that are given to a deployment with the app's stored values.
 import { appError } from '../errors.js';
 import type { AppState } from '../record/app-state.js';
 import { assignItems, currentKeys, ITEM_KEY, requireValues, type Values } from '../record/stored-values.js';
@@ -8,13 +8,16 @@ import type { BuildRequest } from './project-build.js';
 
 type Given = Pick<BuildRequest, 'values' | 'replacesValues'>;
 
-/** The keys of the stored values that a deployment leaves as they are. */
+/** Returns the keys of the stored values that a deployment leaves unchanged. */
 const keptKeys = (app: AppState, { values, replacesValues }: Given): Strings =>
   Object.fromEntries(
     Object.entries(currentKeys(app)).filter(([name]) => replacesValues !== true && values?.has(name) !== true),
   );
 
-/** All values of the release; `undefined` if none are given. @throws APP_REFUSED, APP_SETTING_INVALID */
+/**
+ * Returns all values of the new release, or `undefined` if the deployment is given none.
+ * @throws APP_REFUSED, APP_SETTING_INVALID
+ */
 export function mergeValues(app: AppState, given: Given): Values | undefined {
   const { values, replacesValues } = TERMS[app.caller];
   if (given.values !== undefined) return new Map([...requireValues(app, keptKeys(app, given)), ...given.values]);
@@ -28,10 +31,13 @@ export function givenNamesAfter(app: AppState, given: Given): readonly string[] 
   return [...earlier, ...(given.values?.keys() ?? [])].toSorted();
 }
 
-/** Whoever deletes a line of a file may expect its value to go. @returns a warning */
+/**
+ * Warns about values that an earlier deployment has given and this one omits. A user who deletes a line from a file may
+ * expect its value to be removed.
+ */
 export function describeKeptValues(app: AppState, given: Given): readonly string[] {
   const kept = given.values === undefined ? [] : Object.keys(keptKeys(app, given));
-  // An app without the record may have got any value in that way.
+  // If the app has not recorded `givenNames`, any of its values may have come from a deployment.
   const names = kept.filter((name) => app.job !== undefined && (app.spec?.givenNames?.includes(name) ?? true));
   const { givenValues, replacesValues } = TERMS[app.caller];
   return names.length === 0
@@ -41,7 +47,10 @@ export function describeKeptValues(app: AppState, given: Given): readonly string
       ];
 }
 
-/** A file that still has the old password would undo its change. @throws APP_REFUSED */
+/**
+ * Refuses given values that the app has since replaced. A file with an old password would otherwise undo its rotation.
+ * @throws APP_REFUSED
+ */
 export function refuseStaleValues(app: AppState, { values, replacesValues }: Given): void {
   const { spec } = app;
   if (values === undefined || replacesValues === true || spec === undefined) return;

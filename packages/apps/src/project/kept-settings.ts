@@ -1,4 +1,5 @@
-// A deployment keeps the settings and values that it does not name, and a weaker token may have chosen them.
+// A deployment keeps the settings and values that it does not set. This module checks them, because a less privileged
+// token may have chosen them.
 import { specOfJob } from '../earlier/spec-of-job.js';
 import type { AppSpec } from '../record/app-spec.js';
 import { releaseAt, type AppState } from '../record/app-state.js';
@@ -8,9 +9,12 @@ import { controlsPrograms } from './build-values.js';
 import type { BuildRequest } from './project-build.js';
 
 interface Kept {
-  /** The current release, without the tags and the port that only its specification claims. The servers have not checked those. */
+  /**
+   * The current specification, without any tags or port that neither the job nor a trusted release has. The servers
+   * have not checked those.
+   */
   readonly spec: AppSpec | undefined;
-  /** Names what is kept, although no trusted release has it. */
+  /** Warnings about kept settings that no trusted release has. */
   readonly warnings: readonly string[];
 }
 
@@ -27,7 +31,10 @@ export function keptSettings({ job, spec, record, versions }: AppState, trusts: 
   return { spec: kept, warnings: foreign.length === 0 ? [] : [warning] };
 }
 
-/** What decides which code runs and who reaches it, unless the deployment sets it. The keys identify it. */
+/**
+ * Describes the kept settings that decide which code runs and who can reach it. The map's keys identify each setting
+ * together with its value.
+ */
 function describe(
   { settings, entry, runtime }: AppSpec,
   { settings: chosen, values, replacesValues }: BuildRequest,

@@ -48,7 +48,10 @@ function readHeader(path: string): string {
 const MAX_NAMES = 10;
 const KINDS = { database: 'the database of this machine', credentials: 'files with a key or token' } as const;
 
-/** Warnings about what an upload leaves out. @param directory - that of the ignore file */
+/**
+ * Builds the warnings about files that an upload leaves out.
+ * @param directory - the directory of the ignore file
+ */
 export const describeLocalData = (localData: readonly LocalData[], directory: string): readonly string[] =>
   Object.entries(KINDS).flatMap(([kind, subject]) => {
     const names = localData.filter((each) => each.kind === kind).map(({ path }) => relativeName(directory, path));

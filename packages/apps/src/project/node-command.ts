@@ -25,9 +25,10 @@ const TAKES_VALUE =
   /^(?:-r|-C|--(?:require|import|conditions|(?:experimental-)?loader|env-file(?:-if-exists)?|watch-path|disable-warning|dns-result-order|unhandled-rejections|max-http-header-size|tsconfig|include|exclude))$/;
 const FOR_DEVELOPMENT = /^--(?:env-file|watch|inspect)/;
 /** Options that this Node.js may be too old to know, although the nodes do. */
-const OF_LATER_VERSIONS = /^--(?:no-)?experimental-(?:strip-types|transform-types|sqlite)$/;
+const NEWER_OPTIONS = /^--(?:no-)?experimental-(?:strip-types|transform-types|sqlite)$/;
 
 /**
+ * Parses a step as a Node.js command.
  * @param subject - where the command is written, for messages
  * @returns `undefined` if the step needs a shell, or its program is neither Node.js nor a dependency
  */
@@ -53,7 +54,7 @@ function readOptions(project: Package, command: Omit<NodeCommand, 'module'>, sub
     const option = words.splice(0, TAKES_VALUE.test(words[0]) ? 2 : 1);
     const [flag = ''] = option;
     const text = option.map(optionWord).join(' ');
-    const isKnown = process.allowedNodeEnvironmentFlags.has(flag) || OF_LATER_VERSIONS.test(flag);
+    const isKnown = process.allowedNodeEnvironmentFlags.has(flag) || NEWER_OPTIONS.test(flag);
     if (flag.startsWith('--tsconfig')) env['TSX_TSCONFIG_PATH'] = option[1] ?? flag.slice('--tsconfig='.length);
     else if (FOR_DEVELOPMENT.test(flag) || !isKnown) warnings.push(`${text} in ${subject} is ignored`);
     else env['NODE_OPTIONS'] = `${env['NODE_OPTIONS'] ?? ''} ${text}`.trim();

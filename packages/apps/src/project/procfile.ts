@@ -35,7 +35,7 @@ export function readProcfile(directory: string, setting: boolean | undefined): P
   for (const { name, command, line } of entries) {
     const doubts = [
       commands.has(name) && `this replaces an earlier command for "${name}"`,
-      judgeName(name, command, names),
+      nameWarning(name, command, names),
       /[\u2018\u2019\u201c\u201d]|\s[\u2013\u2014]/.test(command) &&
         'typographic quotes and dashes are passed on as text. Type ", \' or --',
       /%[A-Z_]{3,40}%|\$env:/.test(command) && 'variables in the syntax of Windows are not expanded. Write $NAME',
@@ -87,7 +87,7 @@ function readEntries(file: string): readonly Entry[] {
 const unquoted = (text: string): string => (/^(?:"[^"]*"|'[^']*')$/.test(text) ? text.slice(1, -1).trim() : text);
 
 /** Any other name is that of a worker, which its author may not have meant. */
-function judgeName(name: string, command: string, names: readonly string[]): string | false {
+function nameWarning(name: string, command: string, names: readonly string[]): string | false {
   if (SPECIAL.includes(name)) return false;
   const similar = similarWord(name.toLowerCase(), SPECIAL);
   const isWeb = similar === 'web' || /^(?:www|http|app|api|server|web-?(?:app|server))$/i.test(name);

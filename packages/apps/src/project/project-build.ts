@@ -15,20 +15,20 @@ import type { OtherCommit } from './commit.js';
 import type { Framework } from './frameworks.js';
 import type { PackagedApp } from './package-app.js';
 
-/** What the caller of a build can choose, besides the app and its settings. */
+/** The options of a build, besides the app and its settings. */
 interface BuildChoices {
-  /** The app keeps its other values. */
+  /** The values to set. The app keeps its other values. */
   readonly values?: Values | undefined;
-  /** Whether it has no others afterwards. */
+  /** Whether the stored values that are not in `values` are removed. */
   readonly replacesValues?: boolean | undefined;
-  /** Whether the commit may be older than that of the app. */
+  /** Whether the project's commit may be older than the deployed one. */
   readonly allowsOlder?: boolean | undefined;
   /** The file of these values, which no release may include. */
   readonly valuesFile?: string | undefined;
-  /** That of the build scripts. */
+  /** The environment of the build scripts. */
   readonly environment: Environment;
   readonly skipsBuild?: boolean | undefined;
-  /** Whether to replace a job that is no app, or an app that has not recorded the target. */
+  /** Whether to replace a job that is not an app, or an app that has not recorded the target. */
   readonly force?: boolean | undefined;
   /** Whether the app keeps its recorded target if none is given. */
   readonly keepsTarget?: boolean;
@@ -47,7 +47,7 @@ export interface ShippedFiles {
   readonly sources: readonly string[];
   /** The hashed files of earlier releases. */
   readonly previous: readonly Artifact[];
-  /** That of the app's own Node.js. */
+  /** The artifact source of the app's own Node.js. */
   readonly nodeSource: string | undefined;
   readonly helper: ShippedHelper;
   readonly uploads: readonly Upload[];
@@ -79,12 +79,17 @@ export interface ProjectBuild
   /** The wildcard address of the nodes. */
   readonly host: string;
   readonly commit: string;
-  /** The commit of the app, unless this one includes it. */
+  /** The deployed commit, unless the build's commit includes it. */
   readonly replaces: OtherCommit | undefined;
   readonly isStaged: boolean;
-  /** All values of the release, if any were given. A function, so that no log of a build shows them. */
+  /**
+   * Returns all values of the release, if any were given. It is a function so that logging a build does not show them.
+   */
   readonly values: (() => Values) | undefined;
   forgetDigests(): Promise<void>;
-  /** The same files for a later state of the app. It runs no script. @throws APP_CHANGED if that needs another build */
+  /**
+   * Reuses the built files for a later state of the app, without running any script.
+   * @throws APP_CHANGED if that state needs a new build
+   */
   adaptTo(session: Session, app: AppState): Promise<ProjectBuild>;
 }

@@ -11,7 +11,7 @@ const PROFILE = /^steppe-(?:cpu|heap)-\d{8}-\d+\./;
 const YARN_FILES = /[\\/]\.yarn[\\/](?:cache|unplugged|releases|install-state\.gz)$/;
 
 export interface OwnFiles extends Listing {
-  /** What belongs to this machine, and was not asked for. It is not among the entries. */
+  /** The databases and credentials that were found and not explicitly included. They are not among the entries. */
   readonly localData: readonly LocalData[];
 }
 
@@ -45,13 +45,14 @@ export function listOwnFiles(path: string, { packages, module, unneeded, replace
 }
 
 /**
- * Lists the local source of an artifact by the same rules, but with its installed packages.
- * @param jobDirectory - its ignore file can ask for files too, because a build may empty the source
+ * Lists the local source of an artifact by the same rules as a project, but with its installed packages.
+ * @param jobDirectory - the job file's directory. Its ignore file can include files too, because a build may empty the
+ * source.
  */
 export function listSource(path: string, jobDirectory: string): OwnFiles {
   const isDirectory = statSync(path).isDirectory();
   const wants = [isDirectory ? path : dirname(path), jobDirectory].map(readWanted);
-  // The files that `steppe deploy -output` has staged are chosen already.
+  // The files that `steppe deploy -output` has staged have already been filtered.
   const isStaged = basename(dirname(path)) === STAGING;
   const ignores = isDirectory && !isStaged ? readIgnoreFile(path) : undefined;
   const ignored: string[] = [];
@@ -63,7 +64,10 @@ export function listSource(path: string, jobDirectory: string): OwnFiles {
   return { ...listing, omitted: [...listing.omitted, ...ignored] };
 }
 
-/** The rule of every upload of a user's files: private files, credentials and databases stay on this machine unless they are wanted. */
+/**
+ * Lists the files that may be uploaded. Private files, credentials and databases stay on this machine, unless
+ * `isWanted` includes them.
+ */
 function listAllowed(
   path: string,
   isIgnored: (path: string, isDirectory: boolean) => boolean,

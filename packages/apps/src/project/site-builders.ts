@@ -12,7 +12,10 @@ import { readScript, type Step } from './start-script.js';
 interface SiteBuilder extends Framework {
   /** Whether its command builds for production with these arguments. */
   readonly builds: (args: readonly string[]) => boolean;
-  /** What depends on the project. @param args - those of the command that builds it, or else of the one that starts it */
+  /**
+   * Returns the framework's settings that depend on the project.
+   * @param args - the arguments of the build command, or else of the start command
+   */
   readonly locate: (project: string, args: readonly string[]) => Partial<Framework>;
 }
 

@@ -4,7 +4,9 @@ import type { ProjectBuild } from './project-build.js';
 
 const MAX_NAMES = 10;
 
-/** The links of a site that lead out of its directory, and not into a volume, as a text. Empty without any. */
+/**
+ * Lists the links of a site that lead out of its directory and not into a volume. The text is empty if there are none.
+ */
 export function describeOutsideLinks({
   project,
   packaged,

@@ -9,7 +9,7 @@ const LOOPBACK = /(?:^|[/@=,\s])(?:localhost|127\.0\.0\.1|\[?::1\]?)(?:$|[:/,;\s
 const ENV_FILES = ['.env', '.env.local', '.env.production', '.env.production.local'];
 
 /** Warnings about values that are probably not meant for production. They never quote one. */
-export function judgeValues(values: ReadonlyMap<string, string>): readonly string[] {
+export function valueWarnings(values: ReadonlyMap<string, string>): readonly string[] {
   const where = (test: (value: string, name: string) => boolean): string =>
     [...values].flatMap(([name, value]) => (test(value, name) ? name : [])).join(', ');
   const refersToOther = (value: string): boolean =>
@@ -24,7 +24,7 @@ export function judgeValues(values: ReadonlyMap<string, string>): readonly strin
 }
 
 /** Warnings about values that the app has on this machine, but not in the deployment. */
-export function judgeEnvFiles(
+export function envFileWarnings(
   directory: string,
   values: ReadonlyMap<string, string>,
   framework: Framework | undefined,

@@ -5,7 +5,7 @@ import type { AppState } from './app-state.js';
 export const readRecord = (client: ApiClient, { name }: AppState): Promise<App | undefined> =>
   unlessMissing(client.get('/v1/steppe/app/{name}', { name }));
 
-/** Also creates the record. */
+/** Updates an app's record, and creates it if it does not exist. */
 export async function updateRecord(
   client: ApiClient,
   { name }: AppState,

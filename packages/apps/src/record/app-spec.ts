@@ -1,4 +1,5 @@
-// What a release consists of. The servers store it, in the form of `earlier/stored-spec.ts`, so a new member must be optional.
+// This module defines the specification of a release. The servers store it in the form that `earlier/stored-spec.ts`
+// writes, so a new member must be optional.
 import * as v from 'valibot';
 import { CRON_TASKS } from '../project/package-settings.js';
 
@@ -53,16 +54,18 @@ const SETTINGS = v.object({
   hasCanary: v.boolean(),
   workersWait: v.boolean(),
   sticky: v.optional(v.boolean()),
-  /** Missing for the default. */
+  /** The timeout is missing if it has the default value. */
   checkTimeoutMs: v.optional(v.number()),
   restartUnhealthy: v.optional(v.boolean()),
-  /** Missing while nobody has chosen. */
+  /** The setting is missing until somebody chooses a value. */
   privatePort: v.optional(v.boolean()),
-  /** Without it, the node decides. */
+  /** If the setting is missing, the node decides how to run the module. */
   run: v.optional(v.string()),
 });
 
-/** What lets a repository that lacks a commit compare its own with it: the time of its committer, and its nearest ancestors. */
+/**
+ * The time and the nearest ancestors of a commit. They let a repository that lacks the commit compare its own with it.
+ */
 export const LINEAGE = v.object({ time: v.number(), ancestors: listOf(v.string()) });
 
 export const APP_SPEC = v.object({
@@ -83,7 +86,7 @@ export const APP_SPEC = v.object({
   /** A framework that embeds values in its pages. */
   framework: v.optional(v.string()),
   lineage: v.optional(LINEAGE),
-  /** The values that a deployment has given, and nothing else has changed since. */
+  /** The names of the values that a deployment has set, and that nothing else has changed since. */
   givenNames: v.optional(listOf(v.string())),
 });
 

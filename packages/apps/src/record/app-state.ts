@@ -10,15 +10,17 @@ export interface AppState {
   readonly namespace: string;
   /** Has no releases before the first deployment. */
   readonly record: App;
-  /** Chooses the terms of messages. */
+  /** Decides whether messages name flags or options. */
   readonly caller: Caller;
   /** The job of that name, even if it is no app. */
   readonly job: Job | undefined;
   /** Its versions, newest first. */
   readonly versions: readonly Job[];
-  /** Whether its last rollout or pre-deploy step has failed, so that the servers record a release even if nothing changes. */
+  /**
+   * Whether the last rollout or pre-deploy step has failed. The servers then record a release even if nothing changes.
+   */
   readonly hasFailed: boolean;
-  /** That of the current version; `undefined` unless the job is an app. */
+  /** The specification of the current version, or `undefined` if the job is not an app. */
   readonly spec: AppSpec | undefined;
   /** The stored values of all releases, by their keys; `undefined` if the token may not read them. */
   readonly items: Readonly<Record<string, Secret>> | undefined;
@@ -82,11 +84,17 @@ export function requireDeployed(app: AppState): DeployedApp {
 export const noSuchApp = ({ name, namespace }: AppState): Error =>
   appError('APP_NOT_FOUND', `The namespace "${namespace}" has no app "${name}".`);
 
-/** @param change - what has happened to it */
+/**
+ * Builds the error for a concurrent change.
+ * @param change - describes what has happened to the app
+ */
 export const changedError = ({ caller }: AppState, change: string): Error =>
   appError('APP_CHANGED', `The app has changed ${TERMS[caller].since}: ${change}. Nothing was rolled out.`);
 
-/** For an app that need not have a job, but values or a failed first deployment. @throws APP_NOT_FOUND */
+/**
+ * Requires that an app exists. Stored values or a failed first deployment are enough, so it need not have a job.
+ * @throws APP_NOT_FOUND
+ */
 export function requireKnown(app: AppState): void {
   if (app.job === undefined && app.record.ModifyIndex === 0) throw noSuchApp(app);
 }

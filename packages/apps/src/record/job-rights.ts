@@ -77,5 +77,5 @@ const ownVolumesOf = (job: Job): readonly VolumeMount[] =>
       : [];
   });
 
-/** What the jobs of one release have in common. */
+/** Returns the code and the values of a job, which are equal for all jobs of one release. */
 export const codeAndValuesOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];

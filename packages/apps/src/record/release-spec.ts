@@ -6,7 +6,7 @@ import { APP_SPEC, type AppSpec } from './app-spec.js';
 import { releaseAt } from './app-state.js';
 import { rightsOf } from './job-rights.js';
 
-/** The specification of a version of the service, with the counts that it has. */
+/** Returns the specification of a version of the service job, with that version's counts. */
 export function specOf(record: App, job: Job): AppSpec {
   const spec = withLaterSettings(tryDecodeValue(APP_SPEC, releaseAt(record, job.Version)?.Spec) ?? specOfJob(job), job);
   const processes = spec.processes.flatMap((process) => {

@@ -7,7 +7,7 @@ import { processNamed, type AppSpec, type Runtime, type ServiceSettings } from '
 export const MIN_HEALTHY_MS = 5_000;
 export const STOP_TIMEOUT_MS = 30_000;
 export const CHECK_TIMEOUT_MS = 2_000;
-const LEAST = [
+const MINIMUMS = [
   ['count', 1],
   ['cpu', 1],
   ['memory', 64],
@@ -20,7 +20,11 @@ export interface Settings extends ServiceSettings, Pick<Runtime, 'cpu' | 'memory
   readonly isolation: string | undefined;
 }
 
-/** @param nameOf - names a setting as the caller has given it @throws APP_SETTING_INVALID */
+/**
+ * Checks the ranges and formats of settings.
+ * @param nameOf - names a setting in the way that the caller has given it
+ * @throws APP_SETTING_INVALID
+ */
 export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting']): void {
   const { port = 0, checkPath = '', healthyDeadline, isolation = 'sandbox', run = '' } = chosen;
   const check = (isValid: boolean, key: keyof PackageSettings, rule: string): void => {
@@ -33,8 +37,8 @@ export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting'])
     'legacy',
     'be removed, because all apps are built by the same rules. The deployment then names what the app would lose, and how to keep it',
   );
-  for (const [key, least] of LEAST)
-    check((chosen[key] ?? least) >= least, key, `be at least ${least}, got ${chosen[key]}`);
+  for (const [key, minimum] of MINIMUMS)
+    check((chosen[key] ?? minimum) >= minimum, key, `be at least ${minimum}, got ${chosen[key]}`);
   check(port >= 0 && port <= 65_535, 'port', `be between 0 and 65535, got ${port}`);
   check(checkPath === '' || checkPath.startsWith('/'), 'checkPath', `start with /, got ${checkPath}`);
   for (const key of ['heartbeat', 'healthyDeadline', 'stopTimeout', 'checkTimeout'] as const)

@@ -26,7 +26,10 @@ export function currentKeys({ name, job, spec, record }: AppState): Strings {
   return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
 }
 
-/** @throws APP_SETTING_INVALID */
+/**
+ * Checks the names and types of values.
+ * @throws APP_SETTING_INVALID
+ */
 export function checkValues(values: Values, terms: Terms): void {
   for (const [name, value] of values) {
     if (name === 'PORT')
@@ -42,7 +45,7 @@ export function checkValues(values: Values, terms: Terms): void {
 /** Gives each changed value a new item. @throws APP_SETTING_INVALID */
 export function assignItems(app: AppState, values: Values): { readonly keys: Strings; readonly items: Items } {
   const { items: stored = {}, readAtMs, caller } = app;
-  // Two commands can have stored one value at once. The key that the app has comes last, so that it stays.
+  // Concurrent commands can store one value under two keys. The key that the app uses is sorted last, so that it wins.
   const current = new Set(Object.values(currentKeys(app)));
   const known = new Map(
     Object.entries(stored)
@@ -81,7 +84,11 @@ export function requireValues(app: AppState, keys: Strings): Values {
   throw appError('APP_REFUSED', `Error reading the variable ${variablePath(app.name)}: Permission denied`);
 }
 
-/** Any value can be a secret, so those are `undefined` that the build does not make public. @throws APP_NOT_FOUND, APP_REFUSED */
+/**
+ * Lists an app's values. Any value can be a secret, so without `revealsAll` only `NODE_ENV` and the values that the
+ * build makes public are shown, and the others are `undefined`.
+ * @throws APP_NOT_FOUND, APP_REFUSED
+ */
 export function listValues(app: AppState, revealsAll: boolean): readonly (readonly [string, string | undefined])[] {
   requireKnown(app);
   const keys = currentKeys(app);

@@ -8,7 +8,7 @@ const queryOf = (app: string): { readonly filter: string } => ({
   filter: `JobID matches "^${app}($|/${STEP_PART}$|/${COMMAND_PART}/|/${CRON_PREFIX})"`,
 });
 
-/** Those of all jobs of an app. It needs only `read-job`. */
+/** Lists the allocations of all jobs of an app. The request needs only the capability `read-job`. */
 export const listAppAllocations = (client: ApiClient, app: string): Promise<Allocs> =>
   client.get('/v1/allocations', queryOf(app));
 

@@ -9,14 +9,14 @@ export interface AppProblem {
 }
 
 export interface AppHealth {
-  /** That of its service, but `degraded` if only another part has a problem. */
+  /** The health of the service job, or `degraded` if only another part of the app has a problem. */
   readonly Health: string;
   readonly Problems: readonly AppProblem[];
 }
 
 const LONG_STEP_MS = 3_600_000;
 
-/** @param setting - the one for its time limit */
+/** @param setting - the name of the setting with the job's time limit */
 const reasonOf = ({ Reason }: JobHealth, setting: string): string =>
   Reason.includes(TIME_LIMIT) ? `It was stopped, because it took longer than its "${setting}"` : Reason;
 

@@ -4,21 +4,21 @@ import { mapLimit } from '@steppe/runtime/internal';
 import { readIngress } from '../ingress/ingress-status.js';
 import { backupProblems, judgeApp, type AppHealth } from './app-health.js';
 import { backupRecordId, backupRecordOf } from './backup-record.js';
-import { judgeDomains, withDomains } from './domain-health.js';
+import { checkDomains, withDomains } from './domain-health.js';
 
 /** As `app list -json` prints it. */
 type AppSummary = AppHealth & Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'>;
 
-const AT_ONCE = 64;
+const PARALLEL_CHECKS = 64;
 
 export async function listApps(client: ApiClient): Promise<readonly AppSummary[]> {
   const apps = await listWithoutDomains(client);
-  const isVisited = ({ Stopped, Domains }: AppSummary): boolean => !Stopped && Domains.length > 0;
-  if (!apps.some(isVisited)) return apps;
+  const servesDomains = ({ Stopped, Domains }: AppSummary): boolean => !Stopped && Domains.length > 0;
+  if (!apps.some(servesDomains)) return apps;
   const ingress = await readIngress(client, { namespace: client.namespace });
-  return mapLimit(apps, AT_ONCE, async (app) => {
+  return mapLimit(apps, PARALLEL_CHECKS, async (app) => {
     const route = { name: app.Name, namespace: app.Namespace, domains: app.Domains };
-    return isVisited(app) ? withDomains(app, await judgeDomains(ingress, route)) : app;
+    return servesDomains(app) ? withDomains(app, await checkDomains(ingress, route)) : app;
   });
 }
 

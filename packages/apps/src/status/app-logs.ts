@@ -1,4 +1,4 @@
-// Which allocations of an app have the logs that somebody asks for.
+// This module selects the allocations of an app whose logs are requested.
 import type { AllocationListStub, ApiClient } from '@steppe/api';
 import { COMMAND_PART, CRON_PREFIX, splitJobId, STEP_PART } from '@steppe/domain/apps/internal';
 import { hasEnded } from '../apply/batch-allocation.js';
@@ -10,17 +10,21 @@ import { listAppAllocations, processOf, watchAppAllocations } from './app-alloca
 type Allocs = readonly AllocationListStub[];
 
 export interface LogSelection {
-  /** The name that the wanted process has in the app. */
+  /** The full name of the requested process, or `undefined` for all processes. */
   readonly process: string | undefined;
   readonly allocs: Allocs;
-  /** The IDs of the ended runs of each task but the last. */
+  /** The IDs of the finished batch allocations, except for the latest one of each task. */
   readonly earlierRuns: readonly string[];
   readonly watch: (options: { readonly signal: AbortSignal }) => AsyncIterable<Allocs>;
 }
 
-/** @param wanted - a process, a cron task or the pre-deploy step; default all @throws APP_NOT_FOUND, APP_REFUSED */
+/**
+ * Selects the allocations whose logs to show.
+ * @param wanted - a process, a cron task or the pre-deploy step; by default, all of them
+ * @throws APP_NOT_FOUND, APP_REFUSED
+ */
 export async function selectLogs(client: ApiClient, app: AppState, wanted: string | undefined): Promise<LogSelection> {
-  // The output of `app run` goes to its caller.
+  // Allocations of `app run` have no logs, because their output goes to the caller.
   const withLogs = (all: Allocs): Allocs => all.filter(({ JobID }) => splitJobId(JobID).part !== COMMAND_PART);
   const all = withLogs(await listAppAllocations(client, app.name));
   if (all.length === 0) requireKnown(app);

@@ -1,4 +1,4 @@
-// What the ingress has logged of an app's requests.
+// This module reads an app's requests from the log of the ingress.
 import { UnexpectedResponse, type ApiClient, type AppRequests, type AppTraffic, type IngressStatus } from '@steppe/api';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
@@ -10,7 +10,10 @@ import { requireKnown, type AppState } from '../record/app-state.js';
 
 const NOT_RUNNING = 'the ingress is not running';
 
-/** The figures, or why they are unknown. Without a log, or a route to the app, there is neither. */
+/**
+ * Reads an app's traffic figures, or the reason why they are unknown. Both are empty if the ingress has no request log,
+ * or no route to the app.
+ */
 export async function readTraffic(
   client: ApiClient,
   { RequestLog }: IngressStatus,
@@ -30,7 +33,10 @@ export async function readTraffic(
   }
 }
 
-/** Finds the ingress anew each time, because it can be replaced. @throws APP_NOT_FOUND; APP_REFUSED if there is no log */
+/**
+ * Reads a page of an app's requests. Each call looks up the ingress again, because its allocation can be replaced.
+ * @throws APP_NOT_FOUND, or APP_REFUSED if there is no request log
+ */
 export async function readRequests(
   client: ApiClient,
   app: AppState,

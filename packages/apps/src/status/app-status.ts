@@ -31,7 +31,10 @@ export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | '
   }>[];
   readonly CronTasks: readonly (App['CronTasks'][number] & Readonly<{ Schedule: string; LastRun: Run | null }>)[];
   readonly Volumes: readonly Readonly<{ Name: string; Source: string; Path: string; NodeID: string; State: string }>[];
-  /** When the last good backup of its volumes began, in Unix nanoseconds; `null` if there is none yet. Missing unless `steppe backups` has seen it. */
+  /**
+   * When the last successful backup of the app's volumes began, in Unix nanoseconds, or `null` if there is none yet.
+   * The field is missing until `steppe backups` has seen the app.
+   */
   readonly LastBackup?: number | null;
 }
 

@@ -1,5 +1,6 @@
-// What `steppe backups` records about an app or the region. It is in the meta of a job that is never dispatched, because
-// garbage collection leaves that alone, `app destroy` purges it, and whoever may see the app may read it.
+// This module stores the backup status of an app or of the region. The status is kept in the `meta` of a parameterized
+// job that is never dispatched. Garbage collection leaves such a job alone, `app destroy` purges it, and every token
+// that may see the app may read it.
 import type { ApiClient, Job, JobInput } from '@steppe/api';
 import { APP_META, partId } from '@steppe/domain/apps/internal';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
@@ -9,24 +10,24 @@ import { readPart, registerPart } from '../apply/register-job.js';
 import { readJob } from '../record/deployed-job.js';
 
 const META = 'steppe_backup';
-const MAX_FAILURE = 400;
-/** An election or a slow start can delay a run. */
-const SLACK_MS = 300_000;
+const MAX_FAILURE_LENGTH = 400;
+/** The grace period before a backup counts as overdue. An election or a slow start can delay a run. */
+const GRACE_MS = 300_000;
 const TIME = v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(1e14)));
 
-/** Whoever may deploy an app can write its record. */
+/** The record is untrusted input, because every token that may deploy an app can write it. */
 const RECORD = v.object({
-  /** When the last good backup began. */
+  /** When the last successful backup began. */
   goodMs: TIME,
-  /** When the next result is expected; missing while backups are off. */
+  /** When the next result is due. It is missing while backups are disabled. */
   dueMs: TIME,
-  /** Why the last attempt has failed. It never has output of an app. */
+  /** Why the last attempt has failed. The text never quotes an app's output. */
   failure: v.optional(v.string()),
-  /** Whether that is a failure of the whole run. */
+  /** Whether the whole run has failed, and not only this app's backup. */
   isShared: v.optional(v.boolean()),
-  /** The IDs of the volumes whose data the backups continue, by name. */
+  /** The IDs of the volumes that the earlier backups were taken from, by name. */
   volumes: v.optional(v.record(v.string(), v.string())),
-  /** Of the region: the start of the earliest run that may have left a lock in the repository. */
+  /** Only in the region's record: the start of the earliest run that may have left a lock in the repository. */
   lockedSinceMs: TIME,
   /** The host name of that run. */
   lockedBy: v.optional(v.string()),
@@ -36,7 +37,7 @@ export type BackupRecord = v.InferOutput<typeof RECORD>;
 
 export interface BackupProblem {
   readonly cause: string;
-  /** Whether the cause lies with the whole run, and not with the app. */
+  /** Whether the whole run has failed, and not only this app's backup. */
   readonly isShared: boolean;
 }
 
@@ -48,7 +49,10 @@ export const backupRecordOf = (job: Partial<Pick<Job, 'Meta'>> | undefined): Bac
 export const readBackupRecord = async (client: ApiClient, app: string): Promise<BackupRecord | undefined> =>
   backupRecordOf(await readJob(client, backupRecordId(app)));
 
-/** @throws APP_REFUSED if another job has its name */
+/**
+ * Merges a change into the backup record of an app.
+ * @throws APP_REFUSED if an unrelated job has the record's ID
+ */
 export async function updateBackupRecord(client: ApiClient, app: string, change: BackupRecord): Promise<void> {
   const id = backupRecordId(app);
   const record = { ...backupRecordOf(await readPart(client, id)), ...change };
@@ -59,7 +63,7 @@ export async function updateBackupRecord(client: ApiClient, app: string, change:
     Type: 'batch',
     Meta: {
       [APP_META.app]: app,
-      [META]: JSON.stringify({ ...record, failure: record.failure?.slice(0, MAX_FAILURE) }),
+      [META]: JSON.stringify({ ...record, failure: record.failure?.slice(0, MAX_FAILURE_LENGTH) }),
     },
     ParameterizedJob: {},
     TaskGroups: [{ Name: 'record', Count: 0, Tasks: [task] }],
@@ -67,21 +71,24 @@ export async function updateBackupRecord(client: ApiClient, app: string, change:
   await registerPart(client, { id, job, variable: '' });
 }
 
-/** Lets the backups continue with a volume that has replaced another, because it has been restored. */
+/** Forgets the ID of a restored volume, so that backups accept the volume that has replaced the earlier one. */
 export async function acceptVolume(client: ApiClient, app: string, name: string): Promise<void> {
   const { [name]: earlier, ...volumes } = (await readBackupRecord(client, app))?.volumes ?? {};
   if (earlier !== undefined) await updateBackupRecord(client, app, { volumes });
 }
 
-/** `undefined` if the last backup was good and the next is not overdue, or if backups are off. */
+/**
+ * Finds the problem in a backup record. There is none if backups are disabled, or if the last one has succeeded and the
+ * next is not overdue.
+ */
 export function judgeBackup(
   { dueMs, failure, isShared = false, lockedSinceMs }: BackupRecord,
   nowMs: number,
-  slackMs = SLACK_MS,
+  graceMs = GRACE_MS,
 ): BackupProblem | undefined {
   if (dueMs === undefined) return undefined;
-  if (failure !== undefined) return { cause: oneLine(failure.slice(0, MAX_FAILURE)), isShared };
-  if (nowMs <= dueMs + slackMs) return undefined;
+  if (failure !== undefined) return { cause: oneLine(failure.slice(0, MAX_FAILURE_LENGTH)), isShared };
+  if (nowMs <= dueMs + graceMs) return undefined;
   const due = `${new Date(dueMs).toJSON().slice(0, 16)}Z`;
   const cause =
     lockedSinceMs === undefined ? `The backup that was due at ${due} is missing` : 'A run was killed before its end';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import type { IngressStatus } from '@steppe/api';
-import { judgeDomains, withDomains } from './domain-health.js';
+import { checkDomains, withDomains } from './domain-health.js';
 
 const DAY_MS = 86_400_000;
 const validFor = (days: number) => async () => ({
@@ -26,7 +26,7 @@ test.each<[string, string, object, () => Promise<{ fromMs: number; untilMs: numb
     ...changes,
   } as unknown as IngressStatus;
   const route = { namespace: 'default', name: 'shop', domains: ['a.test'] };
-  const findings = await judgeDomains(ingress, route, { askCertificate, isOrderWaiting: async () => false });
+  const findings = await checkDomains(ingress, route, { askCertificate, isOrderWaiting: async () => false });
   expect(withDomains({ Health: 'healthy', Problems: [] }, findings)).toMatchObject({
     Health,
     Problems: { length: Health === 'healthy' ? 0 : 1 },

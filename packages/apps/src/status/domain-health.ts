@@ -1,4 +1,4 @@
-// Whether visitors reach an app at its domains.
+// This module checks whether visitors can reach an app at its domains.
 import type { IngressStatus } from '@steppe/api';
 import { mapLimit } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -15,38 +15,38 @@ import type { AppHealth } from './app-health.js';
 
 export interface DomainFinding {
   readonly text: string;
-  /** What it makes of a healthy app; missing if visitors are served. */
+  /** The health to which the finding lowers a healthy app. It is missing if visitors are still served. */
   readonly health?: 'degraded' | 'unknown';
 }
 
 const PROBES = { askCertificate, isOrderWaiting };
 
-/** It asks the ingress for each certificate, which can take seconds. */
-export async function judgeDomains(
+/** Checks the routes and certificates of an app's domains. Asking the ingress for each certificate can take seconds. */
+export async function checkDomains(
   ingress: IngressStatus,
   route: Route,
   probes = PROBES,
 ): Promise<readonly DomainFinding[]> {
   const { namespace, name, domains } = route;
-  const isOverShare = leavesOutDomains(ingress, namespace, name);
+  const isOverQuota = leavesOutDomains(ingress, namespace, name);
   const isUp = ingress.Namespaces.includes(namespace) && ingress.Address !== '';
-  const ofCertificates = await mapLimit(isUp ? domains : [], 32, (domain) =>
-    judgeCertificate(ingress.Address, domain, isOverShare, probes),
+  const certificateFindings = await mapLimit(isUp ? domains : [], 32, (domain) =>
+    checkCertificate(ingress.Address, domain, isOverQuota, probes),
   );
   return [
     ...ingressWarnings(ingress, route).map((text) => ({ text, health: 'degraded' as const })),
     ...shareWarnings(ingress, namespace, name).map((text) => ({
       text,
-      ...(isOverShare && { health: 'degraded' as const }),
+      ...(isOverQuota && { health: 'degraded' as const }),
     })),
-    ...ofCertificates.flat(),
+    ...certificateFindings.flat(),
   ];
 }
 
-async function judgeCertificate(
+async function checkCertificate(
   address: string,
   domain: string,
-  isOverShare: boolean,
+  isOverQuota: boolean,
   probes: typeof PROBES,
 ): Promise<readonly DomainFinding[]> {
   try {
@@ -56,18 +56,21 @@ async function judgeCertificate(
     const effect = (validity?.untilMs ?? 0) <= Date.now() && { health: 'degraded' as const };
     const finding = (text: string): readonly DomainFinding[] => [{ text: `the domain ${domain} ${text}`, ...effect }];
     if (await probes.isOrderWaiting(address, domain)) return finding(`${problem}, and ${ORDER_IS_WAITING}`);
-    if (validity === null && isOverShare) return finding('is not served, and may be among those that are left out');
+    if (validity === null && isOverQuota) return finding('is not served, and may be among those that are left out');
     return finding(`${problem}; \`steppe doctor\` shows what to do`);
   } catch (error) {
     return [{ text: `the certificate of ${domain} could not be checked: ${errorMessage(error)}`, health: 'unknown' }];
   }
 }
 
-/** An app is healthy only if visitors are known to be served. */
+/** Adds the findings about domains to an app's health. An app is healthy only if visitors are known to be served. */
 export function withDomains<App extends AppHealth>(app: App, findings: readonly DomainFinding[]): App {
-  const harms = findings.filter(({ health }) => health !== undefined);
-  if (harms.length === 0 || app.Health === 'stopped') return app;
-  const worst = harms.some(({ health }) => health === 'degraded') ? 'degraded' : 'unknown';
-  const problems = harms.map(({ text }) => ({ Kind: 'domain', Message: text.charAt(0).toUpperCase() + text.slice(1) }));
+  const faults = findings.filter(({ health }) => health !== undefined);
+  if (faults.length === 0 || app.Health === 'stopped') return app;
+  const worst = faults.some(({ health }) => health === 'degraded') ? 'degraded' : 'unknown';
+  const problems = faults.map(({ text }) => ({
+    Kind: 'domain',
+    Message: text.charAt(0).toUpperCase() + text.slice(1),
+  }));
   return { ...app, Health: app.Health === 'healthy' ? worst : app.Health, Problems: [...app.Problems, ...problems] };
 }

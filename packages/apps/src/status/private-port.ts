@@ -6,15 +6,18 @@ import { mapLimit } from '@steppe/runtime/internal';
 const MAX_NAMED = 3;
 const PARALLEL_READS = 8;
 
-/** Whether the instances of an app's web process admit only the region's machines. @param isServed - whether the ingress serves its namespace */
+/**
+ * Whether the instances of an app's web process admit only the region's machines.
+ * @param isServed - whether the ingress serves the app's namespace
+ */
 export function hasPrivatePort(job: Job | undefined, isServed = false): boolean {
   const decoded = job && JOB_WIRE.decode(job, 'Job');
   const web = decoded?.taskGroups.find(({ name }) => name === 'web');
   return decoded !== undefined && web !== undefined && privateLabels(decoded, web, isServed).includes('http');
 }
 
-/** Warnings about the instances whose nodes do not enforce that. */
-export async function judgePrivatePort(
+/** Warns about the nodes that do not enforce the app's private port. */
+export async function privatePortWarnings(
   client: ApiClient,
   job: Job | undefined,
   isServed = false,
@@ -33,7 +36,10 @@ export async function judgePrivatePort(
   });
 }
 
-/** A task can lack the event, as one that has outlived an upgrade does, and not every token may read nodes. */
+/**
+ * Finds out why a node has not closed an allocation's private port. The task's event is read first, because not every
+ * token may read nodes. A task that has outlived an upgrade has no such event.
+ */
 async function findProblem(client: ApiClient, { NodeID, TaskStates }: AllocationListStub): Promise<string | undefined> {
   const events = Object.values(TaskStates ?? {}).flatMap(({ Events }) => Events ?? []);
   const last = events.findLast(({ Type }) => Type === PRIVATE_PORTS_EVENT);

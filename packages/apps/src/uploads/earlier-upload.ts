@@ -1,4 +1,5 @@
-// Whoever submits a release chooses the names of its uploads, so a name alone says nothing about the files.
+// This module finds uploads that a deployment can reuse. Whoever submits a release chooses the names of its uploads, so
+// a name alone proves nothing about the files.
 import { UnexpectedResponse } from '@steppe/api';
 import { readBody } from '@steppe/runtime/http/internal';
 import { isObject } from '@steppe/values/internal';
@@ -11,7 +12,10 @@ import { releaseAt, type AppState } from '../record/app-state.js';
 import { rightsOf } from '../record/job-rights.js';
 import type { Trust } from '../record/trusted-releases.js';
 
-/** The source of a tree with this name that a trusted release of the app has. Edits of the job do not count, because a deployment undoes them. */
+/**
+ * Finds the artifact source of an upload with this name in a trusted release of the app. Edited job versions are
+ * ignored, because a deployment undoes edits.
+ */
 export async function findUpload(
   { client, signal }: Session,
   { versions, record }: AppState,
@@ -37,7 +41,10 @@ export async function findUpload(
   }
 }
 
-/** Whether an upload of the region has the same files. Another Node.js compresses them differently. */
+/**
+ * Whether an upload in the region has the same files as a local one. The unpacked archives are compared, because
+ * versions of Node.js compress differently.
+ */
 export async function hasSameFiles({ client, signal }: Session, source: string, own: Upload): Promise<boolean> {
   if (source === uploadSource(own)) return true;
   const expected = await hashUnpacked(own.read(), Infinity);
@@ -55,7 +62,7 @@ async function hashUnpacked(
   chunks: AsyncIterable<Uint8Array>,
   maxBytes: number,
 ): Promise<{ readonly digest: string; readonly size: number }> {
-  // An error destroys the last stream, and so reaches the loop.
+  // The callback can ignore errors, because an error destroys the last stream, which makes the loop below throw.
   const unpacked: AsyncIterable<Buffer> = pipeline(chunks, createGunzip({ chunkSize: 2 ** 20 }), () => undefined);
   const hash = createHash('sha256');
   let size = 0;

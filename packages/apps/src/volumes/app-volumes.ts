@@ -91,8 +91,9 @@ export function createVolume(client: ApiClient, { name, constraints, nodeId }: C
 }
 
 /**
- * Creates the volumes that an app lacks, all on one node, and records them. Its plan has allowed the losses that `app` shows.
- * @returns its mounts, with other sources for those whose names another namespace has taken
+ * Creates the volumes that an app lacks, all on one node, and records them. The plan has already allowed replacing the
+ * volumes that `app` shows as lost.
+ * @returns the app's mounts, with a new source for each volume whose name another namespace has taken
  */
 export async function ensureVolumes(
   session: Session,
@@ -127,7 +128,8 @@ export async function ensureVolumes(
     try {
       nodeId = await create(planned);
     } catch (error) {
-      // Names are unique on a node, and a token cannot see those of other namespaces.
+      // A refusal may mean that another namespace has the name on that node, which this token cannot see. So a random
+      // name is tried next.
       now = await withCurrentVolumes(client, now);
       if (!isRefused(error) || volumesNamed(now, planned).length > 0) throw error;
       nodeId = await create(await announce(randomSource(planned))).catch(async (second: unknown) => {

@@ -1,5 +1,6 @@
-// Replaces the lost volumes of a stopped app for a restore. Until one is filled, the record has two entries for it: one without
-// an ID lets the servers create it, and one with the lost ID makes the servers and every command refuse to start the app on it.
+// This module replaces the lost volumes of a stopped app for a restore. Until a volume is restored, the app's record
+// has two entries for it. An entry without an ID lets the servers create the volume. An entry with the lost volume's ID
+// makes the servers and all commands refuse to start the app.
 import { unlessMissing } from '@steppe/api/internal';
 import { randomUUID } from 'node:crypto';
 import { appError } from '../errors.js';
@@ -8,14 +9,14 @@ import { constraintsOf } from '../jobs/app-runtime.js';
 import { readRecord, updateRecord } from '../record/app-record.js';
 import type { DeployedApp } from '../record/app-state.js';
 import { createVolume, giveUp, withCurrentVolumes } from './app-volumes.js';
-import { isUnfilled, volumeProblem } from './own-volumes.js';
+import { isUnrestored, volumeProblem } from './own-volumes.js';
 import { keyOf, volumesNamed } from './volume-names.js';
 
 type Entries = DeployedApp['record']['Volumes'];
 
 /**
- * Replaces all that are lost, because an allocation mounts all volumes of its app. A volume whose node is still in the region
- * is not lost: it may have newer data than any backup.
+ * Replaces all lost volumes at once, because an allocation mounts all volumes of its app. A volume whose node is still
+ * in the region does not count as lost, because it may have newer data than any backup.
  * @throws APP_REFUSED
  */
 export async function replaceLostVolumes(session: Session, app: DeployedApp): Promise<DeployedApp> {
@@ -47,18 +48,22 @@ export async function replaceLostVolumes(session: Session, app: DeployedApp): Pr
   return { ...withEntries(app, Volumes), volumes: (await withCurrentVolumes(client, app)).volumes };
 }
 
-/** The app as the allocation of a restore may use it, with the volumes that are not filled yet. */
-export const despiteUnfilled = (app: DeployedApp): DeployedApp =>
+/** Hides the record's entries for unrestored volumes, so that the allocation of a restore may mount them. */
+export const withoutRestoreMarks = (app: DeployedApp): DeployedApp =>
   withEntries(
     app,
-    app.record.Volumes.filter(({ Source }) => !isUnfilled(app, Source)),
+    app.record.Volumes.filter(({ Source }) => !isUnrestored(app, Source)),
   );
 
-/** Keeps the app from starting while a restore exchanges the files of a volume, and if that is cut off. @returns false if it is unfilled already */
-export async function recordExchange({ client }: Session, app: DeployedApp, source: string): Promise<boolean> {
+/**
+ * Marks a volume as unrestored. That keeps the app from starting while a restore swaps the volume's files, and after an
+ * interrupted swap.
+ * @returns false if the volume is already marked
+ */
+export async function markUnrestored({ client }: Session, app: DeployedApp, source: string): Promise<boolean> {
   const [volume] = volumesNamed(app, source);
   const now = withEntries(app, (await readRecord(client, app))?.Volumes ?? []);
-  if (volume === undefined || isUnfilled(now, source)) return false;
+  if (volume === undefined || isUnrestored(now, source)) return false;
   const entries = [randomUUID(), volume.ID].map((ID) => ({
     Name: keyOf(source),
     Source: source,
@@ -71,17 +76,20 @@ export async function recordExchange({ client }: Session, app: DeployedApp, sour
   return true;
 }
 
-/** Lets the app start on a volume that has been restored. @returns the names of those that are still unfilled */
-export async function recordFilled({ client }: Session, app: DeployedApp, source: string): Promise<readonly string[]> {
+/**
+ * Marks a volume as restored, so that the app may start on it.
+ * @returns the names of the volumes that still need a restore
+ */
+export async function markRestored({ client }: Session, app: DeployedApp, source: string): Promise<readonly string[]> {
   const [volume] = volumesNamed(app, source);
-  // Another restore may have filled another volume meanwhile.
+  // The record is read again, because a concurrent restore may have finished another volume.
   const now = withEntries(app, (await readRecord(client, app))?.Volumes ?? []);
-  if (volume !== undefined && isUnfilled(now, source)) {
+  if (volume !== undefined && isUnrestored(now, source)) {
     const entry = { Name: keyOf(source), Source: source, ID: volume.ID, NodeID: volume.NodeID };
     const Volumes = [entry, ...now.record.Volumes.filter(({ Source }) => Source !== source)];
     await updateRecord(client, app, { Volumes });
   }
-  const others = app.spec.runtime.volumes.filter((each) => each.source !== source && isUnfilled(now, each.source));
+  const others = app.spec.runtime.volumes.filter((each) => each.source !== source && isUnrestored(now, each.source));
   return others.map((each) => keyOf(each.source));
 }
 

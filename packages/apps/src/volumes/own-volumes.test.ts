@@ -3,7 +3,7 @@ import type { ApiClient } from '@steppe/api';
 import type { AppSpec } from '../record/app-spec.js';
 import { absentApp, type AppState } from '../record/app-state.js';
 import { ensureVolumes } from './app-volumes.js';
-import { judgeVolumes } from './own-volumes.js';
+import { checkVolumeChanges } from './own-volumes.js';
 import { chooseSource, isVolumeOf, keyOf } from './volume-names.js';
 
 const DATA = 'steppe-shop--data';
@@ -35,8 +35,8 @@ test.each([
   ['has a twin', { volumes: [READY, READY] }, 'Several nodes'],
   ['is renamed', { ...OLD, spec: specWith('steppe-shop--old') }, 'in place of "old"'],
 ])('a plan refuses a volume that %s', (_, changes, text) => {
-  expect(() => judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false })).toThrow(text);
-  expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: true })).toHaveLength(1);
+  expect(() => checkVolumeChanges(appWith(changes), specWith(DATA), { allowsNew: false })).toThrow(text);
+  expect(checkVolumeChanges(appWith(changes), specWith(DATA), { allowsNew: true })).toHaveLength(1);
 });
 
 test.each([
@@ -46,14 +46,16 @@ test.each([
   ['a destroyed app has left', { volumes: [READY] }],
   ['is registered with rescued data', { record: recorded('w'), volumes: [{ ...READY, PluginID: '' }] }],
 ])('a plan accepts a volume that %s', (_, changes) => {
-  expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false })).toEqual([]);
+  expect(checkVolumeChanges(appWith(changes), specWith(DATA), { allowsNew: false })).toEqual([]);
 });
 
 test.each([
   ['had another path', { ...OLD, spec: specWith('steppe-shop--old', 'cache') }],
   ['a destroyed app has left', OLD],
 ])('a plan only warns of an unused volume that %s', (_, changes) => {
-  expect(judgeVolumes(appWith(changes), specWith(DATA), { allowsNew: false }).join()).toContain('no longer mounts');
+  expect(checkVolumeChanges(appWith(changes), specWith(DATA), { allowsNew: false }).join()).toContain(
+    'no longer mounts',
+  );
 });
 
 test('a volume that is lost during the build is not replaced', async () => {
@@ -66,7 +68,9 @@ test('the advice for a lost volume quotes its name', () => {
   const source = 'steppe-shop--$(id)';
   const versions = [{ ...JOB, TaskGroups: [{ Volumes: { data: { Source: source } } }] }];
   const app = appWith({ versions, spec: specWith(source) });
-  expect(() => judgeVolumes(app, specWith(source), { allowsNew: false })).toThrow(`-new-volumes '${source}' FILE`);
+  expect(() => checkVolumeChanges(app, specWith(source), { allowsNew: false })).toThrow(
+    `-new-volumes '${source}' FILE`,
+  );
 });
 
 test('only new volumes have names that differ between namespaces', () => {

@@ -68,7 +68,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
 }
 
 /** Whether a restore has begun to replace a volume or its files, and has not finished. */
-export const isUnfilled = ({ record }: AppState, source: string): boolean =>
+export const isUnrestored = ({ record }: AppState, source: string): boolean =>
   record.Volumes.filter(({ Source }) => Source === source).length > 1;
 
 export const problemText = ({ cause, remedy }: VolumeProblem): string =>
@@ -88,7 +88,7 @@ function placeOf({ runtime: { volumes, env } }: AppSpec, source: string): string
 }
 
 /** Part of a plan. @returns warnings @throws APP_REFUSED */
-export function judgeVolumes(
+export function checkVolumeChanges(
   app: AppState,
   spec: AppSpec,
   { allowsNew }: { readonly allowsNew: boolean },

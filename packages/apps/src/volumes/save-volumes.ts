@@ -9,14 +9,20 @@ import { compressWithLabel, type Chunks } from './archive-label.js';
 import { labelOf, MEMORY_MB, mountNamed, runHelper } from './volume-archive.js';
 import { keyOf } from './volume-names.js';
 
-/** Volumes need the sandbox, in which this is the allocation's directory. */
+/**
+ * The directory of the copies as a task sees it. Volumes need the sandbox, where `/alloc` is the allocation's
+ * directory.
+ */
 const COPIES = posix.join('/alloc', COPIES_DIRECTORY);
-/** The `PATH` of an app may lack `env`. */
+/** Sets `STEPPE_BACKUP_DIR` for a command. It uses the shell, because `env` may not be on the app's `PATH`. */
 const AS_BACKUP = ['/bin/sh', '-c', `export STEPPE_BACKUP_DIR=${COPIES}; exec "$@"`, 'sh'];
-/** Tells a failure of the command from a lost connection. */
+/** This marker in the output distinguishes a failed `backup` command from a lost connection. */
 const FAILED = 'steppe-backup-failed';
 
-/** @param write - gets the archive, which throws instead of ending if it is incomplete */
+/**
+ * Saves one volume as a compressed archive.
+ * @param write - receives the archive, whose iterator throws if it is incomplete
+ */
 export async function saveVolume(
   session: Session,
   app: DeployedApp,
@@ -28,8 +34,8 @@ export async function saveVolume(
 }
 
 /**
- * Passes each volume to `store` as a plain tar archive, which throws instead of ending if it is incomplete.
- * What programs of the app print is only reported, as warnings, and is never part of an error.
+ * Passes each volume to `store` as a plain tar archive, whose iterator throws if it is incomplete. The output of the
+ * app's programs is reported as warnings, and is never part of an error.
  */
 export const backUpVolumes = (
   session: Session,

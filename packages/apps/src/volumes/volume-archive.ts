@@ -13,7 +13,7 @@ import type { DeployedApp } from '../record/app-state.js';
 import { listAppAllocations } from '../status/app-allocations.js';
 import { acceptVolume } from '../status/backup-record.js';
 import { readLabel, type Chunks } from './archive-label.js';
-import { despiteUnfilled, recordExchange, recordFilled, replaceLostVolumes } from './lost-volumes.js';
+import { withoutRestoreMarks, markUnrestored, markRestored, replaceLostVolumes } from './lost-volumes.js';
 import { keyOf } from './volume-names.js';
 
 export const MEMORY_MB = 128;
@@ -24,11 +24,14 @@ interface Restoring {
   readonly replaces: boolean;
   /** Allows that also with an archive that was not saved from this volume. */
   readonly allowsForeign: boolean;
-  /** Gives up the volumes of a node that has been removed, and creates others. */
+  /** Whether to give up the volumes of a removed node, and create new ones. */
   readonly allowsNew: boolean;
 }
 
-/** Changes the volume only after the whole archive has been unpacked. @returns a sentence with the next step */
+/**
+ * Restores a volume from an archive. The volume changes only after the whole archive has been unpacked.
+ * @returns a sentence with the next step for the user
+ */
 export async function restoreVolume(
   session: Session,
   app: DeployedApp,
@@ -47,29 +50,30 @@ export async function restoreVolume(
   }
   const args = ['restore', destination, ...(replaces ? ['replace'] : []), ...(label === undefined ? [] : ['saved'])];
   const target = allowsNew ? await replaceLostVolumes(session, app) : app;
-  await withOneOff(session, despiteUnfilled(target), MEMORY_MB, async (oneOff) => {
+  await withOneOff(session, withoutRestoreMarks(target), MEMORY_MB, async (oneOff) => {
     let recording: Promise<boolean> | undefined;
-    let isOver = false;
-    // The files are exchanged only after the last chunk. Somebody may have started the app during a long transfer.
+    let hasFailed = false;
+    // The files are swapped after the last chunk. The app is checked again before that, because somebody may have
+    // started it during a long transfer.
     const input = beforeLast(chunks, async () => {
-      if (isOver) return;
-      await (recording = recordExchange(session, target, source));
+      if (hasFailed) return;
+      await (recording = markUnrestored(session, target, source));
       await requireUnused(session, app, oneOff.allocation.ID);
     });
     let output = '';
     try {
       for await (const chunk of runHelper(session, oneOff, args, input)) output += Buffer.from(chunk).toString();
     } catch (error) {
-      isOver = true;
+      hasFailed = true;
       const isRecorded = await recording?.catch(() => false);
-      if (isRecorded === true && output.includes(UNCHANGED)) await recordFilled(session, target, source);
+      if (isRecorded === true && output.includes(UNCHANGED)) await markRestored(session, target, source);
       throw error;
     }
   });
-  const unfilled = await recordFilled(session, target, source);
+  const unrestored = await markRestored(session, target, source);
   await acceptVolume(session.client, app.name, name);
-  return unfilled.length > 0
-    ? `The app can start when these are restored too: ${unfilled.join(', ')}.`
+  return unrestored.length > 0
+    ? `The app can start when these are restored too: ${unrestored.join(', ')}.`
     : '`steppe app start` starts the app.';
 }
 

@@ -6,7 +6,7 @@ import type { AppState } from '../record/app-state.js';
 
 export interface VolumePlan {
   readonly mounts: readonly VolumeMount[];
-  /** Directories of the project, with the mounts that they lead to. */
+  /** Maps directories of the project to the mounts that they link to. */
   readonly links: Strings;
   readonly home: string | undefined;
 }
@@ -35,7 +35,7 @@ export function chooseSource(app: AppState, name: string, isPlain: boolean): str
   return known.find((source) => volumesNamed(app, source).length > 0) ?? known[0] ?? (isPlain ? plain : scoped);
 }
 
-/** Another name for a new volume, which no other namespace can foresee. */
+/** Returns another name for a new volume, which no other namespace can predict. */
 export const randomSource = (source: string): string => `${source.split('.', 1)[0]}.${randomBytes(4).toString('hex')}`;
 
 export const isVolumeOf = (prefix: string, name: string): boolean =>

@@ -6,7 +6,7 @@ import { isFromSetup } from '@steppe/operations/diagnosis/internal';
 import { errorMessage } from '@steppe/values';
 import { availableParallelism } from 'node:os';
 import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
-import { describeDefault, isUnchosen } from '../defaults/safe-default.js';
+import { describeDefault, appliesByDefault } from '../defaults/safe-default.js';
 import { TASK_DEFAULTS } from '../defaults/task-defaults.js';
 import { defineCommand, UsageError, type Command } from '../shared/command.js';
 
@@ -25,10 +25,11 @@ export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Comma
         const { config, warnings } = loaded;
         if (program === 'steppe-worker' && config.server.enabled)
           throw new Error('it enables the server role, which steppe-worker does not have');
-        const ofTls = validateTls(config, Date.now()).map((warning) => `WARNING: ${warning}`);
-        // The key may come from a flag, or from a file that only the real machine has.
-        const ofKey = lacksClusterKey(config) ? [`WARNING: The agent would not start: ${NO_CLUSTER_KEY}`] : [];
-        for (const warning of [...warnings, ...ofTls, ...ofKey, ...missingExtensions(config)])
+        const tlsWarnings = validateTls(config, Date.now()).map((warning) => `WARNING: ${warning}`);
+        // A missing key is only a warning, because it may come from a flag, or from a file that only the real machine
+        // has.
+        const keyWarnings = lacksClusterKey(config) ? [`WARNING: The agent would not start: ${NO_CLUSTER_KEY}`] : [];
+        for (const warning of [...warnings, ...tlsWarnings, ...keyWarnings, ...missingExtensions(config)])
           io.writeError(`${warning}\n`);
         if (!config.files.every(isFromSetup)) io.writeError(describeStricterDefaults(loaded));
       } catch (error) {
@@ -42,7 +43,7 @@ export const createConfigValidate = (program: 'steppe' | 'steppe-worker'): Comma
 export const configValidate = createConfigValidate('steppe');
 
 function describeStricterDefaults(loaded: LoadedConfig): string {
-  const rules = [...AGENT_DEFAULTS, ...TASK_DEFAULTS].filter((each) => isUnchosen(each, loaded));
+  const rules = [...AGENT_DEFAULTS, ...TASK_DEFAULTS].filter((each) => appliesByDefault(each, loaded));
   const items = [...new Set(rules.map(describeDefault))].map((text) => `  * ${text}\n`).join('');
   return items && `NOTE: These defaults are stricter than Nomad's:\n${items}`;
 }

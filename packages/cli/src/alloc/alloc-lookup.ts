@@ -21,8 +21,8 @@ export async function findAlloc(client: ApiClient, prefix: string): Promise<Allo
 }
 
 /**
- * The newest running allocation of a job, or the newest one if none is running.
- * @param group - of the allocation; default: any
+ * Finds the newest running allocation of a job, or the newest one if none is running.
+ * @param group - the task group to look in; by default, all groups
  */
 export async function findAllocOfJob(client: ApiClient, jobId: string, group?: string): Promise<Allocation> {
   const job = await findJob(client, jobId);

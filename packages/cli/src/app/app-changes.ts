@@ -1,4 +1,4 @@
-import { judgeCounts, planAppChange } from '@steppe/apps/internal';
+import { countWarnings, planAppChange } from '@steppe/apps/internal';
 import { goQuote } from '@steppe/values';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { warnTo } from './event-printer.js';
@@ -38,7 +38,7 @@ export const appScale = defineCommand({
     const { client, app, choice } = await findApp(flags, io);
     const change = { kind: 'scale', counts: Object.fromEntries(counts) } as const;
     const plan = planAppChange(app, change);
-    judgeCounts(choice, change.counts).forEach(warnTo(io));
+    countWarnings(choice, change.counts).forEach(warnTo(io));
     return runPlan(client, plan, { flags, io });
   },
 });

@@ -16,20 +16,20 @@ export const appDestroy = defineCommand({
     const session = connectToApp(flags, io);
     const { client, choice } = session;
     const destruction = await planDestruction(session, choice, { deletesVolumes: flags.volumes === true });
-    const { doomed, exists } = destruction;
+    const { volumesToDelete, exists } = destruction;
     const { name, volumes = [] } = destruction.app;
     const names = oneLine(volumes.map(({ Name }) => Name).join(', '));
-    const question = `Destroy the app "${name}" with all its versions and stored values${doomed.length === 0 ? '' : `, and the data of ${names}`}?`;
+    const question = `Destroy the app "${name}" with all its versions and stored values${volumesToDelete.length === 0 ? '' : `, and the data of ${names}`}?`;
     if (flags.yes !== true && !(await confirm(io, question))) return 1;
 
     await destroyApp(session, destruction);
     if (exists) io.writeOut(`Destroyed the app ${name}.\n`);
-    for (const { ID, Name } of doomed) {
+    for (const { ID, Name } of volumesToDelete) {
       await withErrorPrefix(`Error deleting the volume ${oneLine(Name)}: `, () => deleteAppVolume(client, ID));
       io.writeOut(`Deleted the volume ${oneLine(Name)}.\n`);
     }
 
-    if (volumes.length > doomed.length)
+    if (volumes.length > volumesToDelete.length)
       io.writeOut(
         `Its data stays in ${names}. To delete it, run this again with -volumes${choice.claimedTarget === undefined ? '' : ` -namespace=${choice.scope['namespace'] ?? 'default'}, and without -target`}.\n`,
       );

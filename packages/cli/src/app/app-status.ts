@@ -25,7 +25,7 @@ export const appStatus = defineCommand({
           ? [factsOf(status, []), ...tablesOf(status)]
           : await describeDeployed(client, status, job);
     io.writeOut(`${sections.filter((text) => text !== '').join('\n\n')}\n`);
-    // A terminal shows both streams, and the problems have said most of it.
+    // A terminal shows stdout and stderr together, so warnings that the problems already contain are left out.
     const shown = new Set(io.isTerminal ? status.Problems.map(({ Message }) => Message.slice(1)) : []);
     warnings.filter((text) => !shown.has(text.slice(1))).forEach(warnTo(io));
     return 0;

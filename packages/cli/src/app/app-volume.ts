@@ -63,10 +63,10 @@ export const appVolumeRestore = defineCommand({
       allowsForeign: flags.foreign === true,
       allowsNew: flags['new-volumes'] === true,
     };
-    // Ends restic, if the restore is refused after its first bytes.
+    // Aborting ends restic if the restore is refused after the first bytes.
     const reading = new AbortController();
     let origin = '';
-    // The source is opened only when somebody listens for its errors.
+    // The generator opens the source lazily, so that an error of the source always has a listener.
     async function* read(): AsyncIterable<Uint8Array> {
       if (repository === undefined) return yield* file === '-' ? io.input() : createReadStream(file);
       const restic = await Restic.open(repository, { environment: io.environment, signal: reading.signal });

@@ -36,7 +36,8 @@ export function eventPrinter(io: CliIo, isVerbose = true): Report {
             : 'The pre-deploy step has already succeeded for this release.\n',
         );
       case 'step-output': {
-        // Another token may have started the step, and a pipe often ends at a terminal too.
+        // The output is sanitized even for a pipe, which often ends at a terminal, because another token may have
+        // started the step.
         const text = decoders[event.stream].decode(event.bytes, { stream: true });
         return (event.stream === 'stdout' ? io.writeOut : io.writeError)(printableOutput(text));
       }

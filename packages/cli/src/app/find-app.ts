@@ -33,7 +33,7 @@ export interface Chosen {
   readonly report: Report;
 }
 
-/** The project in the current directory. */
+/** Reads the project in the current directory, if there is one. */
 export const findProject = (): Package | undefined =>
   existsSync('package.json') ? readPackage(process.cwd()) : undefined;
 
@@ -48,7 +48,7 @@ export function connectToApp(flags: Flags, io: CliIo, project = findProject(), o
   return { choice, client, report };
 }
 
-/** The app may not have been deployed. */
+/** Reads the chosen app, which need not have been deployed. */
 export async function openApp(flags: Flags, io: CliIo): Promise<Chosen & { readonly app: AppState }> {
   const chosen = connectToApp(flags, io);
   return { ...chosen, app: await readChosenApp(chosen, chosen.choice) };

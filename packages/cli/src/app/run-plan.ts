@@ -30,8 +30,8 @@ export async function changeApp(change: ChangeOf<never>, { flags, io }: Context)
 
 /** Prints a plan, applies it, and prints the outcome. @returns the exit code */
 export async function runPlan(client: ApiClient, planned: FullPlan, { flags, io }: Context): Promise<number> {
-  const asks = planned.unchosen !== undefined && io.isTerminal && io.isInputTerminal === true;
-  const plan = asks ? { ...planned, unchosen: undefined } : planned;
+  const asks = planned.unconfirmedRevert !== undefined && io.isTerminal && io.isInputTerminal === true;
+  const plan = asks ? { ...planned, unconfirmedRevert: undefined } : planned;
   const { app, action, remark } = plan;
   const { detach = false, verbose = false } = flags;
   if (remark !== undefined && action.type === 'release') io.writeOut(`${remark}\n`);
@@ -74,7 +74,7 @@ export async function runPlan(client: ApiClient, planned: FullPlan, { flags, io 
       io.writeOut('==> Waiting for the servers, which go on after Ctrl-C\n');
   };
   const onReplan = (next: Plan): void => {
-    // No pre-deploy step of this command runs any more.
+    // Any pre-deploy step of the old plan has ended, so Ctrl-C needs no special handling any more.
     stopListening?.();
     stopListening = undefined;
     io.writeOut('==> Another change came first, so the same build has a new plan\n');

@@ -8,13 +8,13 @@ import { untilInterrupted } from '../shared/until-interrupted.js';
 
 interface Selection {
   readonly app: AppState;
-  /** The number of earlier lines; default all. */
+  /** The number of earlier requests to print, or `undefined` for all. */
   readonly lines: number | undefined;
   readonly follows: boolean;
 }
 
 const POLL_MS = 1_000;
-const GAP = 'the ingress has restarted, fallen behind or failed to record some';
+const GAP_REASON = 'the ingress has restarted, fallen behind or failed to record some';
 
 /** Prints or follows the requests of an app. @returns the exit code */
 export async function showRequests(client: ApiClient, { app, lines, follows }: Selection, io: CliIo): Promise<number> {
@@ -48,13 +48,13 @@ export async function showRequests(client: ApiClient, { app, lines, follows }: S
 function firstNotes({ Lines: [first], Skipped, MissedMs, StartedMs }: AppRequests): readonly string[] {
   const since = new Date(Math.max(MissedMs, StartedMs)).toISOString();
   if (first === undefined) return Skipped === 0 ? [`No requests since ${since}`] : [];
-  return MissedMs >= first.TimeMs ? [`Requests before ${since} may be missing, because ${GAP}`] : [];
+  return MissedMs >= first.TimeMs ? [`Requests before ${since} may be missing, because ${GAP_REASON}`] : [];
 }
 
 const laterNotes = ({ Skipped, MissedMs, StartedMs }: AppRequests, last: AppRequests): readonly string[] => [
   ...(MissedMs === last.MissedMs && StartedMs === last.StartedMs
     ? []
-    : [`Requests may be missing here, because ${GAP}`]),
+    : [`Requests may be missing here, because ${GAP_REASON}`]),
   ...(Skipped === 0 ? [] : [`${Skipped} requests came too fast to be shown`]),
 ];
 

@@ -3,10 +3,10 @@ import type { AgentConfig } from '@steppe/config';
 import { isLocalPeer } from '@steppe/runtime/internal';
 import type { SafeDefault } from './safe-default.js';
 
-/** A default whose effect depends on the agent's configuration, or on what no job shows. */
+/** A default whose effect depends on the agent's configuration, and cannot be seen in any job. */
 export interface AgentDefault extends SafeDefault {
   /** Whether running work can fail as soon as the agent has the rule. */
-  readonly isAbrupt?: true | 'with other regions';
+  readonly breaksAtOnce?: true | 'with other regions';
 }
 
 const isClient = ({ client }: AgentConfig): boolean => client.enabled;
@@ -24,14 +24,14 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     line: 'insecure = true',
     setting: 'insecure',
     matters: (config) => staysAlone(config) && isEmbedded(config),
-    isAbrupt: 'with other regions',
+    breaksAtOnce: 'with other regions',
   },
   {
     rule: 'The certificate of a client agent must name client.REGION.nomad',
     line: 'tls { verify_server_hostname = false }',
     setting: 'tls.verifyServerHostname',
     matters: ({ tls }) => tls.rpc && !tls.autoRenew,
-    isAbrupt: true,
+    breaksAtOnce: true,
   },
   {
     rule: 'Without ACLs or client certificates, other hosts get only the health and the status',
@@ -40,7 +40,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     matters: ({ tls, addresses }) =>
       !(tls.http && tls.verifyHttpsClient) &&
       !addresses.http.split(/\s+/).every((remoteAddress) => isLocalPeer({ remoteAddress })),
-    isAbrupt: true,
+    breaksAtOnce: true,
   },
   {
     rule: 'A new node needs a token from `steppe node intro create`',
@@ -59,7 +59,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     line: 'dns { share_short_names = true }',
     setting: 'dns.shareShortNames',
     matters: ({ dns }) => dns.enabled && dns.namespaces.length > 1,
-    isAbrupt: true,
+    breaksAtOnce: true,
   },
   INHERITANCE,
   {

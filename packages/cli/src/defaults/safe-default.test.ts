@@ -3,7 +3,7 @@ import { loadAgentConfig, diskFiles } from '@steppe/config';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
 import { AGENT_DEFAULTS } from './agent-defaults.js';
-import { isUnchosen } from './safe-default.js';
+import { appliesByDefault } from './safe-default.js';
 import { TASK_DEFAULTS } from './task-defaults.js';
 
 const ALL = [...AGENT_DEFAULTS, ...TASK_DEFAULTS];
@@ -24,12 +24,12 @@ function load(...texts: readonly string[]) {
   );
 }
 const unchosenIn = (...texts: readonly string[]) =>
-  ALL.filter((each) => isUnchosen(each, load(...texts))).map(({ setting }) => setting);
+  ALL.filter((each) => appliesByDefault(each, load(...texts))).map(({ setting }) => setting);
 
 test.each(ALL)('the line for $setting loads, and is a choice', (each) => {
   const base = each.setting === 'acl.enabled' ? [BASE] : [BASE, ACLS];
   const chosen = load(...base, each.line.replace('NUMBER', '8192'));
-  expect([isUnchosen(each, load(...base)), isUnchosen(each, chosen)]).toEqual([true, false]);
+  expect([appliesByDefault(each, load(...base)), appliesByDefault(each, chosen)]).toEqual([true, false]);
   expect(chosen.warnings).toEqual(load(...base).warnings);
 });
 

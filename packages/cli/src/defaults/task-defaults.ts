@@ -6,10 +6,13 @@ import type { SafeDefault } from './safe-default.js';
 
 /** A default of nodes that can make tasks fail at their next start. */
 export interface TaskDefault extends SafeDefault {
-  /** In doubt it says yes, which costs the operator one line. The drivers decide what is really refused. */
+  /**
+   * Whether the rule may affect a task. The test errs towards yes, which costs the operator only one line of
+   * configuration. The drivers decide what is really refused.
+   */
   readonly concerns: (task: Task) => boolean;
-  /** The attribute, and its values, by which a node of 0.6.0 shows that it lacks the rule. */
-  readonly lacking: readonly [attribute: string, values: RegExp];
+  /** The node attribute, and the values of it, that show that a node of 0.6.0 does not enforce the rule. */
+  readonly unenforcedIf: readonly [attribute: string, values: RegExp];
 }
 
 const MODES = ['network_mode', 'pid_mode', 'ipc_mode', 'uts_mode', 'userns_mode', 'userns', 'cgroupns'];
@@ -24,10 +27,10 @@ const isRawExec = (plugin: AgentConfig['plugin'][number]): boolean =>
 const textsOf = ({ config }: Task, keys: readonly string[]): readonly string[] =>
   keys.flatMap((key) => config[key]).filter((value) => typeof value === 'string');
 
-function ofDriver(
+function driverDefault(
   driver: string,
   [key, value]: readonly [string, string],
-  { concerns, lacking, rule }: Pick<TaskDefault, 'rule' | 'concerns' | 'lacking'>,
+  { concerns, unenforcedIf, rule }: Pick<TaskDefault, 'rule' | 'concerns' | 'unenforcedIf'>,
 ): TaskDefault {
   return {
     rule,
@@ -35,66 +38,66 @@ function ofDriver(
     setting: `plugin.${driver}.config.${key}`,
     matters: isClient,
     concerns: (task) => task.driver === driver && concerns(task),
-    lacking: [`driver.${driver}.${lacking[0]}`, lacking[1]],
+    unenforcedIf: [`driver.${driver}.${unenforcedIf[0]}`, unenforcedIf[1]],
   };
 }
 
-const SANDBOX = ofDriver('node', ['allowed_isolation', '["process", "thread", "sandbox"]'], {
+const SANDBOX = driverDefault('node', ['allowed_isolation', '["process", "thread", "sandbox"]'], {
   rule: 'The node driver runs tasks only in its sandbox, as the user nobody, and not at all if the agent is not root',
   concerns: ({ config }) => config['isolation'] !== 'sandbox',
-  lacking: ['isolation', /process|thread/],
+  unenforcedIf: ['isolation', /process|thread/],
 });
 
-const ofEngine = (driver: string): readonly TaskDefault[] => [
-  ofDriver(driver, ['allow_foreign_namespaces', 'true'], {
+const containerDefaults = (driver: string): readonly TaskDefault[] => [
+  driverDefault(driver, ['allow_foreign_namespaces', 'true'], {
     rule: `A ${driver} task joins no Linux namespace outside its allocation`,
     concerns: (task) =>
       textsOf(task, MODES).some((mode) => /^(?:container:|ns:|pod:|\/)/.test(mode) && !mode.includes('NOMAD_ALLOC_ID')),
-    lacking: ['foreign_namespaces.enabled', /1/],
+    unenforcedIf: ['foreign_namespaces.enabled', /1/],
   }),
-  ofDriver(driver, ['allow_unconfined', 'true'], {
+  driverDefault(driver, ['allow_unconfined', 'true'], {
     rule: `A ${driver} task cannot change its seccomp, AppArmor or SELinux confinement`,
     concerns: (task) => textsOf(task, OPTIONS).some((option) => !option.startsWith('no-new-privileges')),
-    lacking: ['unconfined.enabled', /1/],
+    unenforcedIf: ['unconfined.enabled', /1/],
   }),
-  ofDriver(driver, ['pids_limit', 'NUMBER'], {
+  driverDefault(driver, ['pids_limit', 'NUMBER'], {
     rule: `A ${driver} task gets at most ${MAX_PROCESSES} processes`,
     concerns: ({ config }) => Number(config['pids_limit']) > MAX_PROCESSES,
-    lacking: ['pids.limit', /^$/],
+    unenforcedIf: ['pids.limit', /^$/],
   }),
-  ofDriver(driver, ['shared_images', '["*"]'], {
+  driverDefault(driver, ['shared_images', '["*"]'], {
     rule: `A ${driver} task uses only images that its namespace has pulled from a registry`,
     concerns: (task) =>
       task.config['load'] !== undefined ||
       textsOf(task, ['image']).some((image) => /^(?:localhost\/|(?:oci|docker)-archive:)/.test(image)),
-    lacking: ['images.shared', /1/],
+    unenforcedIf: ['images.shared', /1/],
   }),
 ];
 
-/** Whether a download has no credentials of its own, by a protocol that nearly always needs some. */
+/** Whether an artifact uses a protocol that nearly always needs credentials, and has none of its own. */
 const needsLogin = ({ source, options }: Task['artifacts'][number]): boolean =>
   /^(?:git::)?(?:ssh:|\w+@)|^s3:/.test(source) &&
   !['sshkey', 'aws_access_key_id'].some((key) => key in options || source.includes(`${key}=`));
 
-/** Whether the driver settings refer to a name in capitals that only the agent's environment can have. */
+/** Whether the driver's settings refer to an upper-case variable that can only come from the agent's environment. */
 function inheritsVariable({ config, env, templates }: Task): boolean {
-  const isOfAgent = (name: string): boolean =>
+  const isAgentVariable = (name: string): boolean =>
     /^(?!NOMAD_|VAULT_)[A-Z][A-Z\d_]*$/.test(name) && !(name in env) && !DEFAULT_ALLOWED.has(name);
-  const reference = unresolvedInConfig(config, (name) => (isOfAgent(name) ? undefined : ''));
+  const reference = unresolvedInConfig(config, (name) => (isAgentVariable(name) ? undefined : ''));
   return reference !== undefined && !templates.some((each) => each.env);
 }
 
 export const TASK_DEFAULTS: readonly TaskDefault[] = [
   { ...SANDBOX, matters: (config) => isClient(config) && !config.plugin.some(isRawExec) },
-  { ...INHERITANCE, concerns: inheritsVariable, lacking: ['nomad.env_allowlist', /false/] },
-  ...['docker', 'podman'].flatMap(ofEngine),
+  { ...INHERITANCE, concerns: inheritsVariable, unenforcedIf: ['nomad.env_allowlist', /false/] },
+  ...['docker', 'podman'].flatMap(containerDefaults),
   {
     rule: "Downloads get none of the agent's SSH keys, AWS keys, git credentials and default login of .netrc",
     line: 'client { artifact { credential_hosts = ["HOST"] } }',
     setting: 'client.artifact.credential_hosts',
     matters: isClient,
     concerns: ({ artifacts }) => artifacts.some(needsLogin),
-    lacking: ['artifact.credentials.restricted', /false/],
+    unenforcedIf: ['artifact.credentials.restricted', /false/],
   },
   {
     rule: 'Jobs pass a secret program only the variables that it declares',
@@ -102,7 +105,7 @@ export const TASK_DEFAULTS: readonly TaskDefault[] = [
     setting: 'client.options.secret_programs.env.allowlist',
     matters: isClient,
     concerns: ({ secrets }) => secrets.some(({ env }) => Object.keys(env).length > 0),
-    lacking: ['secret_programs.unrestricted', /true/],
+    unenforcedIf: ['secret_programs.unrestricted', /true/],
   },
 ];
 

@@ -6,7 +6,8 @@ import { fetchDeploymentFailures, unreadableAllocs } from '../deployment/deploym
 /** The general remedies name settings of a job file, which this command's users do not have. */
 function advise(failures: readonly Failure[], evidence: string): readonly string[] {
   const causes = failures.map(({ cause }) => cause);
-  // The driver says it only in the output of the task. Such an app never listens, so the advice on ports would mislead.
+  // The driver reports this error only in the task's output. Such an app never listens, so the advice on ports would
+  // mislead.
   if (evidence.includes('cannot tell whether to call the default function'))
     return ['-run=function has the default function of the app called, and -run=program leaves it to the app.'];
   return [

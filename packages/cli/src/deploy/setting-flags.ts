@@ -50,7 +50,7 @@ const KEYS: Readonly<Record<string, keyof PackageSettings>> = {
   'stop-timeout': 'stopTimeout',
 };
 
-/** The settings that the flags give, by their keys in `package.json`. */
+/** Converts the flags to settings, with the keys that `package.json` uses. */
 export const settingsOfFlags = (flags: FlagValues<typeof SETTING_FLAGS>): PackageSettings =>
   Object.fromEntries(
     Object.entries(flags)

@@ -11,7 +11,7 @@ export interface LoadedTable {
   readonly table: CommandTable;
   /** One message for each extension or command that had to be left out. */
   readonly problems: readonly string[];
-  /** The added commands that were left out because a built-in one has their command lines. */
+  /** The added commands that were left out because they collide with built-in commands. */
   readonly collisions: readonly Collision[];
 }
 
@@ -31,7 +31,7 @@ export class CommandTable {
   readonly #entries: readonly CommandEntry[];
   readonly #synopses: ReadonlyMap<string, string>;
 
-  /** @param synopses - of the parents of the added commands; built-in groups keep theirs */
+  /** @param synopses - the synopses of the added commands' groups; they cannot replace those of built-in groups */
   constructor(added: readonly CommandEntry[] = [], synopses: ReadonlyMap<string, string> = new Map()) {
     this.#entries = [...COMMANDS, ...added];
     this.#synopses = new Map([...synopses, ...PARENT_SYNOPSES]);
@@ -66,11 +66,17 @@ export class CommandTable {
 
 export const BUILT_IN = new CommandTable();
 
-/** The collision that makes a command line ambiguous. Any stops `upgrade`, which looks for what would no longer work. */
+/**
+ * Finds the collision that makes a command line ambiguous. Every collision stops `upgrade`, whose purpose is to find
+ * what would no longer work.
+ */
 export const collisionOf = (argv: readonly string[], { collisions }: LoadedTable): Collision | undefined =>
   collisions.find(({ name }) => argv[0] === 'upgrade' || startsWith(argv, name.split(' ')));
 
-/** A command line without the reserved prefix, with which it loads no extensions; `undefined` if it has none. */
+/**
+ * Strips the reserved prefix, which runs a built-in command without loading extensions.
+ * @returns `undefined` if the command line has no such prefix
+ */
 export function withoutReservedPrefix([first = '', ...rest]: readonly string[]): readonly string[] | undefined {
   return unreservedName(first) === first ? undefined : [unreservedName(first), ...rest];
 }

@@ -49,7 +49,7 @@ export class FailureCauses {
   readonly io: CliIo;
   #denial: Exchange | undefined;
   #stream: Exchange | undefined;
-  /** The last request that an agent of Steppe has refused, perhaps because it is too old for it. */
+  /** The last request that a Steppe agent has refused, perhaps because the agent is too old. */
   #refused: Exchange | undefined;
   #failure: ConnectionFailed | undefined;
   #reportedDenial: Exchange | undefined;
@@ -84,7 +84,7 @@ export class FailureCauses {
 
   record(exchange: Exchange): void {
     const { request, response, failure } = exchange;
-    // The command has outlasted an outage.
+    // A response means that the outage is over, so the advice about it no longer applies.
     if (response !== undefined && this.#reportedAdvice === this.#failure?.advice) this.#reportedAdvice = undefined;
     if (response !== undefined && response.status !== 403 && response.header('x-steppe-error'))
       this.#refused = exchange;

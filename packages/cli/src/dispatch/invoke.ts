@@ -7,7 +7,7 @@ import { UsageError, type Command } from '../shared/command.js';
 import { FailureCauses } from './failure-causes.js';
 
 /**
- * The commands that rely on what the servers of Steppe do, and so refuse an old agent before they send it anything. The
+ * These commands rely on features of Steppe's servers, so they refuse an old agent before their first request. The
  * others use Nomad's API or only read, and ask for the version only after the agent has refused a request.
  */
 const CHECKS_VERSION =

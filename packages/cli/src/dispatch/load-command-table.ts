@@ -2,14 +2,17 @@ import type { CliCommand } from '@steppe/extension';
 import type { CliIo } from '../shared/cli-io.js';
 import { BUILT_IN, withoutReservedPrefix, type LoadedTable } from './command-table.js';
 
-/** Teams give these names to commands of their own too, and the built-in command must not run in place of theirs. */
+/**
+ * Teams often give these names to their own commands, and a built-in command must not run in place of one of theirs.
+ */
 const OFTEN_COLLIDES =
   /^(?:app|backups?|connection|deploy|events|extension|ingress|job logs|leave|machine|node evict|notifications|port-forward|tls ca rotate|upgrade|volume (?:deregister|detach|snapshot))(?: |$)/;
 
 /**
- * The commands among which to look for a command line. Core commands load no extensions. The other built-in ones load them in
- * another process, which only tells whether one has the same name. So no extension can break either kind.
- * @param own - the commands of the program
+ * Loads the commands among which a command line is looked up. Core commands load no extensions. Other built-in commands
+ * load them in a child process, which only reports name collisions. So a broken extension cannot break a built-in
+ * command.
+ * @param own - the commands that a custom program adds
  */
 export async function loadCommandTable(
   argv: readonly string[],

@@ -16,7 +16,7 @@ const LIBRARIES = {
 
 interface Project {
   readonly name: string;
-  /** Of Steppe. */
+  /** The version of Steppe. */
   readonly version: string;
 }
 

@@ -9,8 +9,8 @@ const ANSWERS = { collides: 86, harmless: 87, broken: 88 };
 const TIMEOUT_MS = 15_000;
 
 /**
- * Finds the paths of `STEPPE_EXTENSIONS` that have a command with the name of a built-in one.
- * Each is loaded in another process, so that one that exits, crashes or hangs cannot stop the built-in command.
+ * Finds the paths in `STEPPE_EXTENSIONS` that define a command with the name of a built-in one. Each path is loaded in
+ * a child process, so that an extension that exits, crashes or hangs cannot stop the built-in command.
  */
 export async function probeExtensions(
   paths: string,

@@ -10,7 +10,7 @@ export function printableChunks(): (chunk: Uint8Array) => string {
 const ESCAPE = '\u001b';
 const COLOURS = new RegExp(`${ESCAPE}\\[[\\d;]{0,64}m`, 'g');
 
-/** The output of a task as {@link printable} text, without its colours. */
+/** Makes the output of a task {@link printable}, and strips its colours. */
 export const printableOutput = (text: string): string => printable(text.replace(COLOURS, ''));
 
 /** Makes all text that commands write {@link printable}. Bytes are raw data, such as the logs of a task, and pass unchanged. */

@@ -91,13 +91,13 @@ async function show(client: ApiClient, id: string, flags: Flags, io: CliIo): Pro
   io.writeOut(`${jobBasics(job, nextLaunchText(job, nowMs, health), health && healthText(health))}\n\n${details}\n`);
 }
 
-/** The health of a job; `undefined` if the agent cannot tell, as Nomad cannot. */
+/** Reads the health of a job. The result is `undefined` if the agent does not report health, as with Nomad. */
 async function fetchHealth(
   client: ApiClient,
   job: { readonly id: string; readonly namespace?: string },
 ): Promise<JobHealth | undefined> {
   const health = await client.get('/v1/job/{id}/health', job).catch(() => undefined);
-  // Nomad takes the path for the ID of a job, which may exist.
+  // Nomad reads "ID/health" as a job's ID, and returns that job if it exists.
   return health?.Reason === undefined ? undefined : health;
 }
 

@@ -20,8 +20,8 @@ export class DrainMonitor {
   #outcome: DrainOutcome | undefined;
   /** Last reported state of each allocation. */
   readonly #allocs = new Map<string, Allocation>();
-  /** The messages of the node's events that have been handled. */
-  readonly #told = new Set<string>();
+  /** The messages of the node events that have already been handled. */
+  readonly #handledEvents = new Set<string>();
   /** Whether allocations still have to stop; `true` until the allocations have been read. */
   #hasStoppingAllocs = true;
 
@@ -50,9 +50,9 @@ export class DrainMonitor {
     const nodes = this.#client.watch('/v1/node/{id}', { id: nodeId }, controller);
     for await (const node of nodes) {
       const events = node.Events ?? [];
-      // Those before belong to earlier drains.
+      // Events before the last start of a drain belong to earlier drains.
       const start = events.findLastIndex(({ Message }) => Message === 'Node drain strategy set');
-      for (const event of events.slice(start + 1)) this.#tell(event);
+      for (const event of events.slice(start + 1)) this.#printEvent(event);
       if (node.Drain) continue;
       this.#outcome = node.LastDrain?.Status === 'canceled' ? 'canceled' : 'complete';
       this.#io.writeOut(`Node ${goQuote(nodeId)} drain ${this.#outcome}\n`);
@@ -61,10 +61,10 @@ export class DrainMonitor {
     this.#endIfStopped(controller);
   }
 
-  /** Says once why the drain waits, or what it costs. */
-  #tell({ Subsystem, Message, Details }: NodeEvent): void {
-    if (Subsystem !== 'Drain' || this.#told.has(Message)) return;
-    this.#told.add(Message);
+  /** Prints an event, once, if it says why the drain waits or which allocation has no healthy replacement. */
+  #printEvent({ Subsystem, Message, Details }: NodeEvent): void {
+    if (Subsystem !== 'Drain' || this.#handledEvents.has(Message)) return;
+    this.#handledEvents.add(Message);
     if (Details?.['waits_for'] !== undefined) this.#io.writeOut(`${oneLine(Message)}\n`);
     else if ((Details?.['unhealthy_alloc'] ?? Details?.['unreplaced_alloc']) !== undefined)
       this.#io.writeError(`Warning: ${oneLine(Message)}\n`);

@@ -35,7 +35,7 @@ export const nodeEvict = defineCommand({
   },
 });
 
-/** Evicts a node, and prints what it could read. */
+/** Evicts a node, and prints which secrets the node was able to read. */
 export async function evictNode(
   client: ApiClient,
   id: string,

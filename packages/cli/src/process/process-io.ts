@@ -52,7 +52,9 @@ export async function withProcessIo(
   return exitCode;
 }
 
-/** A reader that stops destroys the stream, but a terminal can still answer a later question. */
+/**
+ * Returns standard input. A reader that stops early destroys the stream, so a terminal is reopened for later prompts.
+ */
 function openInput(): NodeJS.ReadStream {
   currentInput ??= process.stdin;
   if (currentInput.destroyed && isatty(0)) currentInput = new ReadStream(0);

@@ -5,7 +5,7 @@ import { describeRecovery } from '../machine/recovery-commands.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient } from '../shared/command.js';
 
-/** `steppe init -restore`. */
+/** Implements `steppe init -restore`. */
 export function restoreCluster(
   wanted: string,
   { flags, io }: { readonly flags: FlagValues<typeof INIT_FLAGS>; readonly io: CliIo },
@@ -13,7 +13,8 @@ export function restoreCluster(
 ): Promise<void> {
   return withClusterBackup(wanted, { flags, io }, ({ backup }) =>
     initCluster(flags, host, backup, ({ api, token }, nodeIds) => {
-      // The user's own connection may still lead to the lost machine.
+      // The advice is read from the new server, because the user's saved connection may still point to the lost
+      // machine.
       const { ca, name: tlsServerName } = api.trust;
       const connection = JSON.stringify({ address: `https://${formatEndpoint(api)}`, ca, tlsServerName, token });
       const environment = { STEPPE_CONNECTION: connection };

@@ -7,9 +7,9 @@ import { BUILT_IN_HEADER, oneLine } from '@steppe/values/internal';
 const TIMEOUT_MS = 5_000;
 
 /**
- * Why an agent is too old for this command line; `undefined` for Nomad, and if it does not answer. Only its health names
- * its version. Never rejects.
- * @param request - another one to that agent, whose token a proxy or the Task API may need
+ * Asks an agent's health endpoint for its version, and explains why the agent is too old. Never rejects.
+ * @param request - another request to that agent, whose token a proxy or the Task API may need
+ * @returns `undefined` if the agent is new enough, is Nomad, or does not answer
  */
 export function findVersionRefusal(transport: Transport, { headers }: ApiRequest): Promise<string | undefined> {
   const token = Object.entries(headers).filter(([name]) => name.toLowerCase() === 'x-nomad-token');

@@ -29,7 +29,10 @@ export interface CliIo {
   /** Opens a page in the user’s browser. */
   readonly openPage: (url: string) => Promise<void>;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Narrows `STEPPE_EXTENSIONS` to the paths whose commands collide with built-in ones, without loading them into it. */
+  /**
+   * Narrows `STEPPE_EXTENSIONS` to the paths whose commands collide with built-in ones, without loading them into this
+   * process.
+   */
   readonly probeExtensions?: (
     paths: string,
   ) => Promise<{ readonly usable: string; readonly problems: readonly string[] }>;

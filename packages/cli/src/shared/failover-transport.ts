@@ -11,8 +11,8 @@ import { readBody } from './read-body.js';
 
 /** The saved address is preferred, because some commands are about the agent that answers. */
 const HEAD_START_MS = 1_000;
-/** Of the saved address over the other address of the same server, which then usually gets no connection. */
-const OWN_HEAD_START_MS = 150;
+/** How long the saved address is tried alone before the same server's other address, which then is rarely needed. */
+const SAME_SERVER_HEAD_START_MS = 150;
 const PROBE_TIMEOUT_MS = 5_000;
 const MAX_PROBE_BYTES = 65_536;
 const MAX_ATTEMPTS = 3;
@@ -93,7 +93,7 @@ export class FailoverTransport implements Transport {
     }
   }
 
-  /** The addresses of each server. The saved one is the very first. */
+  /** Lists the addresses of each server. The saved address is the first address of the first server. */
   #routes(): readonly (readonly string[])[] {
     const { address } = this.#options;
     const { servers, outerServers } = this.#known;
@@ -110,11 +110,11 @@ export class FailoverTransport implements Transport {
     const wait = (ms: number): Promise<undefined> =>
       nextTurn().then(() => sleep(clock, ms, { signal: end.signal }).then(() => undefined));
     const saved = this.#probe(preferred, end.signal);
-    const probeTwin = async (address: string): Promise<Probe> => {
-      const known = await Promise.race([saved, wait(OWN_HEAD_START_MS)]);
+    const probeAlternate = async (address: string): Promise<Probe> => {
+      const known = await Promise.race([saved, wait(SAME_SERVER_HEAD_START_MS)]);
       return known !== undefined && known.failure === undefined ? known : this.#probe(address, end.signal);
     };
-    const first = firstAnswer([saved, ...own.slice(1).map(probeTwin)]);
+    const first = firstAnswer([saved, ...own.slice(1).map(probeAlternate)]);
     const early = await Promise.race([first, wait(HEAD_START_MS)]);
     const others = early?.hasLeader === true ? [] : routes;
     const probes = others.map((route) => firstAnswer(route.map((address) => this.#probe(address, end.signal))));
@@ -125,7 +125,7 @@ export class FailoverTransport implements Transport {
       this.#warn(`${new URL(preferred).origin} ${reason}; using ${chosen.address}`);
     }
     if (chosen.hasLeader && chosen.servers.length > 0) {
-      // A server names outer addresses only if it knows any.
+      // A server that knows no outer addresses sends none, so the known ones are kept.
       const { servers, outerServers = this.#known.outerServers } = chosen;
       this.#known = { servers, ...outerServersIn(outerServers, servers) };
       rememberServers(this.#saved, this.#known, environment);
@@ -171,7 +171,10 @@ export class FailoverTransport implements Transport {
   }
 }
 
-/** The quickest that is good, or else the first that answers, or else the first. */
+/**
+ * Resolves with the first good probe to finish. Without one, it falls back to the first in the list that has answered,
+ * and then to the first in the list.
+ */
 function quickest(probes: readonly Promise<Probe>[], isGood: (probe: Probe) => boolean): Promise<Probe> {
   const fallback = Promise.all(probes).then((all) =>
     all.reduce((best, probe) => (best.failure !== undefined && probe.failure === undefined ? probe : best)),
@@ -180,9 +183,9 @@ function quickest(probes: readonly Promise<Probe>[], isGood: (probe: Probe) => b
   return Promise.race([...good, fallback]);
 }
 
-/** Of several servers. */
+/** Chooses among several servers, and prefers one that has a leader. */
 const bestOf = (probes: readonly Promise<Probe>[]): Promise<Probe> => quickest(probes, ({ hasLeader }) => hasLeader);
 
-/** Of the addresses of one server. */
+/** Chooses among the addresses of one server. */
 const firstAnswer = (probes: readonly Promise<Probe>[]): Promise<Probe> =>
   quickest(probes, ({ failure }) => failure === undefined);

@@ -11,7 +11,7 @@ export interface AgentVersion {
 
 const MAX_REFUSALS = 10;
 
-/** The versions of Steppe that the servers and the nodes of a region run, as far as the token may know. */
+/** Reads the versions of Steppe on the servers and nodes of a region, as far as the token may see them. */
 export async function readVersions(client: ApiClient, signal?: AbortSignal): Promise<readonly AgentVersion[]> {
   const options = signal && { signal };
   const { Members = [], ServerRegion } =
@@ -29,7 +29,7 @@ export async function readVersions(client: ApiClient, signal?: AbortSignal): Pro
   ];
 }
 
-/** A line for each of the first agents that are too old, with the step to take; empty if there is none. */
+/** Describes the agents that are too old, with one line each, up to a limit. The text is empty if there are none. */
 export function describeOutdated(agents: readonly AgentVersion[]): string {
   const refusals = new Set(
     agents.flatMap(({ role, name, version }) => versionRefusal(`The ${role} ${name}`, version) ?? []),

@@ -1,4 +1,5 @@
-// The notes about apps. A job does not show what its project has, so the next deployment decides whether something would be lost.
+// This module has the upgrade notes about apps. A job does not show the contents of its project, so only the next
+// deployment can tell whether something would be lost.
 import type { Job, Task } from '@steppe/api';
 import { mayLoseValues } from '@steppe/apps/internal';
 import { BUILD_RULES, buildRulesOf, isAppService, marksOf } from '@steppe/domain/apps/internal';

@@ -15,14 +15,14 @@ export interface JobsCheck {
   readonly checked: number;
   /** Jobs that the token may list, but not read. */
   readonly denied: number;
-  /** The kinds of other objects that the token may not read. */
+  /** The kinds of objects besides jobs that the token may not read. */
   readonly unreadable: readonly string[];
   readonly versions: readonly AgentVersion[];
 }
 
 /**
- * Tests the jobs of all namespaces, except stopped ones and the children of others.
- * @param ownNodes - the names of the nodes whose configurations the caller checks
+ * Tests the jobs of all namespaces against the upgrade notes. Stopped jobs and child jobs are skipped.
+ * @param ownNodes - the names of the nodes whose configurations the caller checks itself
  */
 export async function checkJobs(
   client: ApiClient,

@@ -19,11 +19,11 @@ export interface AgentCheck {
   /** `undefined` if it cannot be loaded. */
   readonly loaded: LoadedConfig | undefined;
   readonly runningVersion: string | undefined;
-  /** Whether its server knows those of other regions. */
+  /** Whether the agent is a server that is federated with other regions. */
   readonly hasOtherRegions?: boolean;
   /** Why the new version would not start. */
   readonly problems: readonly string[];
-  /** Names of extensions that have a reserved prefix. */
+  /** Warnings about extensions whose names have a reserved prefix. */
   readonly warnings: readonly string[];
 }
 

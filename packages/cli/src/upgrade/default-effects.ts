@@ -1,4 +1,4 @@
-// What the safe defaults of this version do to an agent of an earlier one, and to the tasks that it runs.
+// How the safe defaults of this version affect an agent of an earlier version, and the tasks that it runs.
 import { clientDir, decodeAllocRecord } from '@steppe/agent-core/internal';
 import type { AgentConfig, LoadedConfig } from '@steppe/config';
 import type { Job } from '@steppe/domain';
@@ -7,37 +7,45 @@ import { errorMessage } from '@steppe/values';
 import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
-import { describeDefault, isUnchosen } from '../defaults/safe-default.js';
+import { describeDefault, appliesByDefault } from '../defaults/safe-default.js';
 import { concernsJob, TASK_DEFAULTS } from '../defaults/task-defaults.js';
 import { listRecords } from '../operator/client-state.js';
 
 export interface DefaultEffects {
-  /** Why running work would fail. */
+  /** The reasons why running work would fail. */
   readonly obstacles: readonly string[];
   readonly changes: readonly string[];
 }
 
 const CHOICE = 'Write the setting with any value, also the default, to go on.';
 
-/** @param launched - the region's periodic and parameterized jobs, whose next run any node may get */
+/**
+ * Finds the effects of the defaults that an agent's configuration does not override.
+ * @param launched - the region's periodic and parameterized jobs, whose next run may be placed on any node
+ */
 export function findDefaultEffects(
   loaded: LoadedConfig,
   hasOtherRegions: boolean,
   launched: readonly Job[],
 ): DefaultEffects {
-  const unchosen = AGENT_DEFAULTS.filter((each) => isUnchosen(each, loaded));
-  const abrupt = unchosen.filter(({ isAbrupt }) => isAbrupt === true || (isAbrupt !== undefined && hasOtherRegions));
+  const implicit = AGENT_DEFAULTS.filter((each) => appliesByDefault(each, loaded));
+  const breaking = implicit.filter(
+    ({ breaksAtOnce }) => breaksAtOnce === true || (breaksAtOnce !== undefined && hasOtherRegions),
+  );
   return {
-    obstacles: [...abrupt.map((each) => `${describeDefault(each)}. ${CHOICE}`), ...findFailingTasks(loaded, launched)],
-    changes: unchosen.filter((each) => !abrupt.includes(each)).map(describeDefault),
+    obstacles: [
+      ...breaking.map((each) => `${describeDefault(each)}. ${CHOICE}`),
+      ...findFailingTasks(loaded, launched),
+    ],
+    changes: implicit.filter((each) => !breaking.includes(each)).map(describeDefault),
   };
 }
 
 function findFailingTasks(loaded: LoadedConfig, launched: readonly Job[]): readonly string[] {
-  const unchosen = TASK_DEFAULTS.filter((each) => isUnchosen(each, loaded));
+  const implicit = TASK_DEFAULTS.filter((each) => appliesByDefault(each, loaded));
   try {
-    const jobs = unchosen.length === 0 ? [] : [...readRunningJobs(loaded.config), ...launched];
-    return unchosen.flatMap((each) => {
+    const jobs = implicit.length === 0 ? [] : [...readRunningJobs(loaded.config), ...launched];
+    return implicit.flatMap((each) => {
       const names = new Set(jobs.filter((job) => concernsJob(each, job)).map((job) => `${job.namespace}/${job.id}`));
       if (names.size === 0) return [];
       return `Tasks of ${[...names].toSorted().join(', ')} can fail at their next start, which for a thread is the upgrade itself. ${describeDefault(each)}. ${CHOICE}`;
@@ -47,7 +55,7 @@ function findFailingTasks(loaded: LoadedConfig, launched: readonly Job[]): reado
   }
 }
 
-/** The agent's own records need no token. */
+/** Reads the jobs of the running allocations from the agent's data directory, which needs no token. */
 function readRunningJobs(config: AgentConfig): readonly Job[] {
   const records = join(clientDir(config) ?? '', 'allocs');
   // Unlike `existsSync`, this throws for a directory that the user may not enter.

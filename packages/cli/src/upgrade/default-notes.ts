@@ -1,4 +1,4 @@
-// The notes about what safe defaults affect, beyond the settings of an agent.
+// This module has the upgrade notes about the effects of safe defaults on jobs.
 import { policyName } from '@steppe/apps/internal';
 import { JOB_WIRE, type Job, type Task } from '@steppe/domain';
 import {
@@ -18,7 +18,7 @@ import { hasReference } from './unresolved-references.js';
 type Test = (job: Job, region: RegionFacts) => boolean;
 
 const DECODED = new WeakMap<object, Job>();
-const OPENING =
+const OPEN_PORTS_ADVICE =
   'write meta { steppe_private_ports = "" } in the group, or deploy the app with -private-port=false of this version';
 
 const note = (test: Test, text: string): JobNote => ({
@@ -33,15 +33,15 @@ const note = (test: Test, text: string): JobNote => ({
   text,
 });
 const obstacle = (test: Test, text: string): JobNote => ({ ...note(test, text), isObstacle: true });
-const ofTasks =
+const anyTask =
   (test: (task: Task) => boolean): Test =>
   ({ taskGroups }) =>
     taskGroups.some(({ tasks }) => tasks.some(test));
 
-const BAN =
+const HOST_NETWORK_BAN =
   'Its namespace bans the network mode "host", which a group without a network block uses. Add network { mode = "bridge" } and remove network_mode, or lift the ban.';
 const isTemplate = ({ periodic, parameterized }: Job): boolean => (periodic ?? parameterized) !== undefined;
-const evadesBan: Test = (job, { namespaces }) =>
+const violatesBan: Test = (job, { namespaces }) =>
   hostNetworkProblems(
     job,
     namespaces.find(({ name }) => name === job.namespace),
@@ -50,17 +50,20 @@ const evadesBan: Test = (job, { namespaces }) =>
 const SHARED = /reader-only|multi-node-multi-writer/;
 
 export const DEFAULT_NOTES: readonly JobNote[] = [
-  obstacle((job, region) => isTemplate(job) && evadesBan(job, region), `${BAN} The job would no longer be launched.`),
+  obstacle(
+    (job, region) => isTemplate(job) && violatesBan(job, region),
+    `${HOST_NETWORK_BAN} The job would no longer be launched.`,
+  ),
   note(
-    (job, region) => !isTemplate(job) && evadesBan(job, region),
-    `${BAN} The job keeps running, but cannot be changed or scaled until then.`,
+    (job, region) => !isTemplate(job) && violatesBan(job, region),
+    `${HOST_NETWORK_BAN} The job keeps running, but cannot be changed or scaled until then.`,
   ),
   obstacle(
     (job, { served, unfiltered }) =>
       unfiltered.has(`${job.namespace}/${job.id}`) &&
       !isIngress(job.namespace, job.id) &&
       job.taskGroups.some((group) => privateLabels(job, group, served.includes(job.namespace)).length > 0),
-    `It has private ports on a node that cannot close them, where it can no longer be placed. Run that agent as root, with nft and ip; or ${OPENING}.`,
+    `It has private ports on a node that cannot close them, where it can no longer be placed. Run that agent as root, with nft and ip; or ${OPEN_PORTS_ADVICE}.`,
   ),
   obstacle(
     (job, region) => hasReference(job, region, 'missing'),
@@ -70,14 +73,15 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     (job, region) => hasReference(job, region, 'unknown'),
     "A task does not start while a reference has no value. Make sure that its secrets have all keys that it names, and that its templates, its node or that node's env.allowlist give it all other names in its config.",
   ),
-  // A node of 0.6.0 does not show whether it has chosen a setting, so only the check on its machine can stop the upgrade.
+  // A node of 0.6.0 does not show whether its operator has chosen a setting. So these are only notes, and only the
+  // check on the node's own machine can stop the upgrade.
   ...TASK_DEFAULTS.map((each) =>
     note(
       (job, { nodes, ownNodes }) =>
         concernsJob(each, job) &&
         nodes
           ?.filter((node) => !ownNodes.includes(node['node.name'] ?? ''))
-          .some((node) => each.lacking[1].test(node[each.lacking[0]] ?? '')) !== false,
+          .some((node) => each.unenforcedIf[1].test(node[each.unenforcedIf[0]] ?? '')) !== false,
       `A task can fail at its next start, unless its node has this setting, which the check on that machine tells. ${describeDefault(each)}`,
     ),
   ),
@@ -86,7 +90,7 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
       job.taskGroups.some(
         (group) => privateLabels(job, group, served.includes(job.namespace)).length > listedLabels(job, group).length,
       ),
-    `An upgraded node closes the ports behind the ingress to hosts outside the region. If such hosts call them directly, ${OPENING}.`,
+    `An upgraded node closes the ports behind the ingress to hosts outside the region. If such hosts call them directly, ${OPEN_PORTS_ADVICE}.`,
   ),
   note(
     ({ taskGroups }) =>
@@ -111,11 +115,11 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
     'The CI token of this app reaches the other jobs of its namespace, and `steppe connection export -app` now refuses that without -shared-namespace. Move the app to a namespace of its own, and delete the policy of that token.',
   ),
   note(
-    ofTasks(({ artifacts }) => artifacts.some(({ source }) => /^(?:git::)?http:/.test(source))),
+    anyTask(({ artifacts }) => artifacts.some(({ source }) => /^(?:git::)?http:/.test(source))),
     'A download over plain HTTP gets no login from the .netrc of its node, unless that has client { artifact { credential_hosts = ["http://HOST"] } }.',
   ),
   note(
-    ofTasks(({ templates }) => templates.some(({ env, data }) => env && /=[^\s"'#=]*#/.test(data))),
+    anyTask(({ templates }) => templates.some(({ env, data }) => env && /=[^\s"'#=]*#/.test(data))),
     'In a template with env = true, a # directly after a value is now part of it. Put a space before a comment.',
   ),
   note(

@@ -1,8 +1,11 @@
-// The notes about the `node` driver, and about proxies.
+// This module has the upgrade notes about the `node` driver and about proxies.
 import type { Job, Task } from '@steppe/api';
 import type { Machine, Note } from './note.js';
 
-/** Where the jobs of apps, the ingress, backups and notifications have Steppe's own programs, which export nothing. */
+/**
+ * The directories of Steppe's own programs in the jobs of apps, the ingress, backups and notifications. These programs
+ * export nothing, so they do not need `run`.
+ */
 const OWN_PROGRAMS = ['local/helper', 'local/program'];
 
 function mayNeedRun({ Driver, Config, Artifacts }: Task): boolean {

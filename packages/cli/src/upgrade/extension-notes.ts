@@ -1,6 +1,6 @@
 import type { Machine, Note } from './note.js';
 
-/** What an extension does wrong at the start is a problem of the check instead. */
+/** This note covers errors at run time. An extension that fails while it starts is reported by the check itself. */
 export const EXTENSION_NOTE: Note<Machine> = {
   version: '0.7.0',
   applies: ({ config }) => config.extension.length > 0,

@@ -2,21 +2,21 @@ import type { Job } from '@steppe/api';
 import type { AgentConfig } from '@steppe/config';
 import type { RegionFacts } from './region-facts.js';
 
-/** An upgrade note of the changelog, with a test for whom it concerns. */
+/** An upgrade note from the changelog, with a test for whether it applies to a job or a machine. */
 export interface Note<Subject> {
-  /** The version that has brought the change. */
+  /** The version that introduced the change. */
   readonly version: '0.7.0';
   readonly applies: (subject: Subject) => boolean;
   readonly text: string;
-  /** Whether it concerns nearly everybody, and so is shown only if the earlier version is known to run. */
+  /** Whether the note applies to nearly everybody. It is then shown only if an earlier version is known to run. */
   readonly isGeneral?: boolean;
-  /** Whether each job that it concerns needs work. All of them are then named. */
+  /** Whether each affected job needs a change. The report then names all of them. */
   readonly needsAction?: boolean;
 }
 
 export interface JobNote extends Omit<Note<Job>, 'applies'> {
   readonly applies: (job: Job, region: RegionFacts) => boolean;
-  /** Whether the jobs that it concerns would fail, so that no agent is upgraded before they are changed. */
+  /** Whether the affected jobs would fail. No agent is upgraded until they have been changed. */
   readonly isObstacle?: boolean;
 }
 

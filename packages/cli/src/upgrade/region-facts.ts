@@ -5,7 +5,7 @@ import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
 import { INGRESS_JOB, privatePortsProblem } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 
-/** What the notes about jobs know of their region, as far as the token may read it. */
+/** The facts about a region that the notes about jobs need, as far as the token may read them. */
 export interface RegionFacts {
   /** The attributes of the nodes that are not down, with `node.name` and `meta.KEY`; `undefined` if the token may not read them. */
   readonly nodes: readonly Readonly<Record<string, string>>[] | undefined;
@@ -19,15 +19,15 @@ export interface RegionFacts {
   readonly served: readonly string[];
   /** Whether the ingress runs on a node without the sandbox, which its controller needs. */
   readonly ingressLacksSandbox: boolean;
-  /** The jobs, as `NAMESPACE/ID`, with ports beyond loopback on a node that cannot close them. */
+  /** The jobs, as `NAMESPACE/ID`, that have non-loopback ports on a node that cannot close private ports. */
   readonly unfiltered: ReadonlySet<string>;
-  /** The kinds of objects that the token may not read, which therefore look absent. */
+  /** The kinds of objects that the token may not read. Their lists are empty here. */
   readonly unreadable: readonly string[];
 }
 
 export const PARALLEL_REQUESTS = 8;
-/** The reasons of 0.6.0 that an upgrade does not cure, unlike an error of nft. */
-const LASTING = /does not run|is not installed|lacks the fingerprinter/;
+/** The reasons why a node of 0.6.0 cannot close ports that an upgrade does not fix. It may fix an error of nft. */
+const PERMANENT_PROBLEMS = /does not run|is not installed|lacks the fingerprinter/;
 
 const prefixed = (meta: Readonly<Record<string, string>>): Readonly<Record<string, string>> =>
   Object.fromEntries(Object.entries(meta).map(([key, value]) => [`meta.${key}`, value]));
@@ -48,8 +48,10 @@ export async function readRegionFacts(
     ifReadable('nodes', client.get('/v1/node/{id}', { id }, options)),
   );
   const nodes = read.filter((node): node is Node => node !== undefined);
-  const lacking = nodes.filter(({ Attributes }) => LASTING.test(privatePortsProblem(Attributes) ?? ''));
-  const allocations = await mapLimit(lacking, PARALLEL_REQUESTS, ({ ID: id }) =>
+  const unfilteredNodes = nodes.filter(({ Attributes }) =>
+    PERMANENT_PROBLEMS.test(privatePortsProblem(Attributes) ?? ''),
+  );
+  const allocations = await mapLimit(unfilteredNodes, PARALLEL_REQUESTS, ({ ID: id }) =>
     ifReadable('nodes', client.get('/v1/node/{id}/allocations', { id }, options)),
   );
   const exposed = allocations

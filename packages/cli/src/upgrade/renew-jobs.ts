@@ -1,4 +1,5 @@
-// Steppe's own jobs run programs that a command has uploaded, so new agents do not change them.
+// This module renews Steppe's own jobs. Their programs were uploaded by a command, so an upgrade of the agents does not
+// update them.
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
 import { hasFaultyHelper, readAppState, renewIngress, requireDerivable, unlessWithoutAcl } from '@steppe/apps/internal';
@@ -23,10 +24,12 @@ interface RenewalContext {
   readonly io: CliIo;
 }
 
-/** The exit code, or why the renewal has not begun. */
+/** The exit code of a renewal, or the reason why it has not started. */
 export type Renewal = { readonly code: number } | { readonly obstacle: string };
 
-/** Renews those that are outdated, with their settings. A failure of one does not keep the others from it. */
+/**
+ * Renews the built-in jobs and apps that are outdated, and keeps their settings. If one fails, the others still run.
+ */
 export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal> {
   const clientFor = (namespace: string): ApiClient => createCommandClient({ flags: { ...flags, namespace }, io });
   const client = clientFor('*');
@@ -54,7 +57,10 @@ export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal>
   return { code: Math.min(failed.length, 1) };
 }
 
-/** The connection to this machine's server, with the management token that `init` has stored; the usual one; or the first that exists. */
+/**
+ * The connection for a renewal. `own` uses this machine's server, with the management token that `init` has stored.
+ * `usual` uses the flags, the environment or the saved connection. `either` tries `own` first.
+ */
 export type Connection = 'own' | 'usual' | 'either';
 
 export async function renewFromMachine(
@@ -87,7 +93,10 @@ export async function renewFromMachine(
   return renewJobs({ flags: own, io });
 }
 
-/** The programs of another version may not fit the agents, and an older command line would put back its own. */
+/**
+ * Finds a reason not to renew. All agents must have this program's version, because the uploaded programs may not work
+ * with other agents, and an older command line would downgrade them.
+ */
 async function findObstacle(client: ApiClient): Promise<string | undefined> {
   const token = await unlessWithoutAcl(client.get('/v1/acl/token/self'));
   if (token !== undefined && token.Type !== 'management' && token.AccessorID !== 'acls-disabled')
@@ -99,7 +108,10 @@ async function findObstacle(client: ApiClient): Promise<string | undefined> {
   );
 }
 
-/** Every release that copies a version gets today's file server. This one changes nothing else. */
+/**
+ * Replaces an app's faulty file server. It submits a release without changes, since every release that copies a job
+ * version gets the current file server.
+ */
 async function renewApp(client: ApiClient, name: string, io: CliIo): Promise<number> {
   if (!hasFaultyHelper(await client.get('/v1/job/{id}', { id: name }))) return 0;
   const app = await readAppState(client, { name, caller: 'command' });

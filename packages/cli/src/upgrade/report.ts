@@ -12,7 +12,7 @@ const SAFE_DEFAULTS = '0.7.0';
 const isBefore = (earlier: string, version: string): boolean => compareVersionTexts(earlier, version) < 0;
 
 /** @param from - `undefined` if the earlier version is not known */
-const isDue = ({ version, isGeneral = false }: Omit<Note<never>, 'applies'>, from: string | undefined): boolean =>
+const isRelevant = ({ version, isGeneral = false }: Omit<Note<never>, 'applies'>, from: string | undefined): boolean =>
   !isGeneral || (from !== undefined && isBefore(from, version));
 
 export const oldestOf = (versions: readonly (string | undefined)[]): string | undefined =>
@@ -25,12 +25,15 @@ export const problemItems = (agents: readonly AgentCheck[]): readonly string[] =
 
 /** The entries of a report. */
 export interface Items {
-  /** Why running work would fail. */
+  /** The reasons why running work would fail. */
   readonly obstacles: readonly string[];
   readonly notes: readonly string[];
 }
 
-/** @param from - overrides the version that the agent runs */
+/**
+ * Collects the report's entries about one agent.
+ * @param from - overrides the version that the agent runs
+ */
 export function agentItems(
   agent: AgentCheck,
   region: JobsCheck | undefined,
@@ -39,21 +42,21 @@ export function agentItems(
 ): Items {
   const { subject, loaded, runningVersion, warnings, hasOtherRegions = false } = agent;
   const earlier = from ?? runningVersion;
-  const ofExtensions = warnings.map((warning) => item(subject, warning));
-  if (loaded === undefined) return { obstacles: [], notes: ofExtensions };
+  const extensionNotes = warnings.map((warning) => item(subject, warning));
+  if (loaded === undefined) return { obstacles: [], notes: extensionNotes };
   const since = (version: string) => (text: string) => item(`${subject} (since ${version})`, text);
   const notes = MACHINE_NOTES.filter(
-    (note) => isDue(note, earlier) && note.applies({ config: loaded.config, environment }),
+    (note) => isRelevant(note, earlier) && note.applies({ config: loaded.config, environment }),
   ).map(({ version, text }) => since(version)(text));
   const hasDefaults = earlier !== undefined && !isBefore(earlier, SAFE_DEFAULTS);
   const { obstacles = [], changes = [] } = hasDefaults
     ? {}
     : findDefaultEffects(loaded, hasOtherRegions, region?.launched ?? []);
-  // A stopped agent does not tell its version, and a development build does not tell which defaults it has.
+  // Obstacles are only notes if the old defaults are unknown, as for a stopped agent or a development build.
   const [certain, possible] = earlier === undefined || earlier.endsWith('-dev') ? [[], obstacles] : [obstacles, []];
   return {
     obstacles: certain.map(since(SAFE_DEFAULTS)),
-    notes: [...ofExtensions, ...notes, ...[...possible, ...changes].map(since(SAFE_DEFAULTS))],
+    notes: [...extensionNotes, ...notes, ...[...possible, ...changes].map(since(SAFE_DEFAULTS))],
   };
 }
 
@@ -66,7 +69,7 @@ export function jobItems(
 ): Items {
   const itemsOf = (areObstacles: boolean): readonly string[] =>
     [...concerned].flatMap(([note, names]) => {
-      if (names.length === 0 || !isDue(note, from) || (note.isObstacle === true) !== areObstacles) return [];
+      if (names.length === 0 || !isRelevant(note, from) || (note.isObstacle === true) !== areObstacles) return [];
       const limit = note.needsAction === true ? names.length : MAX_NAMES;
       const more = names.length > limit ? ` and ${names.length - limit} more` : '';
       const subject = `job${names.length === 1 ? '' : 's'} ${names.toSorted().slice(0, limit).join(', ')}${more}`;

@@ -1,23 +1,23 @@
-// Whether the references of a job will have values when its tasks next start.
+// This module predicts whether the references in a job will have values when its tasks next start.
 import { unresolvedInConfig, unresolvedInText } from '@steppe/agent-core/internal';
 import type { Job, Task, TaskGroup } from '@steppe/domain';
 import type { RegionFacts } from './region-facts.js';
 
 type Presence = 'certain' | 'unknown' | 'missing';
 
-interface Place extends Pick<RegionFacts, 'nodes'> {
+interface TaskContext extends Pick<RegionFacts, 'nodes'> {
   readonly job: Job;
   readonly group: TaskGroup;
   readonly task: Task;
 }
 
-const OF_PORT = /^NOMAD_(?:HOST_|ALLOC_)?(?:PORT|IP|ADDR|INTERFACE)_/;
+const PORT_VARIABLE = /^NOMAD_(?:HOST_|ALLOC_)?(?:PORT|IP|ADDR|INTERFACE)_/;
 const ALWAYS_SET = /^(?:NOMAD_|VAULT_|node\.|env\.|PATH$|HOME$)/;
 
-const spelling = (name: string): string => name.toUpperCase().replaceAll(/\W/g, '_');
+const toVariableName = (name: string): string => name.toUpperCase().replaceAll(/\W/g, '_');
 const presenceIf = (isPresent: boolean): Presence => (isPresent ? 'certain' : 'missing');
 
-/** Whether a task has a reference whose value is in this state. */
+/** Whether any task of a job has a reference whose value has the `wanted` presence. */
 export const hasReference = (job: Job, { nodes }: RegionFacts, wanted: Presence): boolean =>
   job.taskGroups.some((group) =>
     group.tasks.some((task) => {
@@ -33,7 +33,7 @@ export const hasReference = (job: Job, { nodes }: RegionFacts, wanted: Presence)
     }),
   );
 
-function presenceOf(name: string, { job, group, task, nodes = [] }: Place): Presence {
+function presenceOf(name: string, { job, group, task, nodes = [] }: TaskContext): Presence {
   const [scope, key] = name.split('.');
   if (scope === 'secret') {
     const block = task.secrets.find((each) => each.name === key);
@@ -46,13 +46,13 @@ function presenceOf(name: string, { job, group, task, nodes = [] }: Place): Pres
   }
   const templates = task.templates.filter(({ env }) => env);
   if (name in task.env || templates.some(({ data }) => data.includes(`${name}=`))) return 'certain';
-  const isNamed = (suffix: string): boolean => spelling(name).endsWith(`_${spelling(suffix)}`);
+  const isNamed = (suffix: string): boolean => toVariableName(name).endsWith(`_${toVariableName(suffix)}`);
   if (name.startsWith('NOMAD_META_')) {
     const { metaRequired = [], metaOptional = [] } = job.parameterized ?? {};
     const keys = [...Object.keys({ ...job.meta, ...group.meta, ...task.meta }), ...metaRequired, ...metaOptional];
     return keys.some((each) => each.includes('${')) ? 'unknown' : presenceIf(keys.some(isNamed));
   }
-  if (OF_PORT.test(name)) {
+  if (PORT_VARIABLE.test(name)) {
     const networks = [group, ...group.tasks.map(({ resources }) => resources)].flatMap(
       (owner) => owner?.networks ?? [],
     );
@@ -60,6 +60,6 @@ function presenceOf(name: string, { job, group, task, nodes = [] }: Place): Pres
     return presenceIf(ports.some(({ label }) => isNamed(label)));
   }
   if (ALWAYS_SET.test(name)) return 'certain';
-  // A template can compute the names of its variables, and the agent may pass on one in capitals.
+  // A template can compute the names of its variables, and an upper-case one may come from the agent's environment.
   return templates.length > 0 || name === name.toUpperCase() ? 'unknown' : 'missing';
 }

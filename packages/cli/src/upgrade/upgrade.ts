@@ -60,7 +60,10 @@ interface Context {
   readonly host: SetupHost;
 }
 
-/** `upgrade` of either program. @param renew - only the full program has what the jobs run */
+/**
+ * Creates the `upgrade` command of `steppe` or `steppe-worker`.
+ * @param renew - renews the built-in jobs; only `steppe` passes it, because the worker lacks their programs
+ */
 export const createUpgrade = (
   hostOf: (io: CliIo) => SetupHost,
   renew: typeof renewFromMachine = withoutPrograms,
@@ -91,8 +94,8 @@ export const createUpgrade = (
       if (tooOld !== '') throw new Error(`${tooOld}Nothing was changed.`);
       const outdated = agents.filter(({ runningVersion }) => runningVersion !== context.host.version);
       const { obstacles, notes } = joinItems(outdated.map((agent) => agentItems(agent, region, flags.from, io)));
-      const ofJobs = region === undefined || outdated.length === 0 ? [] : jobItems(region).obstacles;
-      const refusal = describeRefusal(agents, [...obstacles, ...ofJobs], context.host);
+      const fromJobs = region === undefined || outdated.length === 0 ? [] : jobItems(region).obstacles;
+      const refusal = describeRefusal(agents, [...obstacles, ...fromJobs], context.host);
       if (refusal !== '' && flags.force !== true) throw new Error(`Nothing was changed.\n${refusal.trimEnd()}`);
       if (notes.length > 0) io.writeOut(`Upgrade notes for this machine:\n${notes.join('')}\n`);
       await startMachine(flags.dir === undefined ? {} : { dir: flags.dir }, context.host, {
@@ -105,7 +108,10 @@ export const createUpgrade = (
 
 const withoutPrograms = async (): Promise<Renewal> => ({ obstacle: 'that needs the program `steppe`' });
 
-/** For a renewal that follows an upgrade, and so may be left for later. @returns the exit code */
+/**
+ * Reports a renewal that follows an upgrade. An obstacle is no failure here, because the renewal can be done later.
+ * @returns the exit code
+ */
 export function reportRenewal(renewal: Renewal, io: CliIo): number {
   if ('code' in renewal) return renewal.code;
   io.writeOut(
@@ -120,10 +126,10 @@ function checkFlags(flags: Context['flags']): void {
   const tooOld = versionRefusal('With this -from, the region', flags.from);
   if (tooOld !== undefined) throw new Error(`${tooOld}.`);
   if (flags.config !== undefined && flags.dir !== undefined) throw new UsageError('-config cannot be used with -dir');
-  const idle = (flags.check === true ? (['force', 'jobs', 'timeout'] as const) : []).find(
+  const ineffective = (flags.check === true ? (['force', 'jobs', 'timeout'] as const) : []).find(
     (flag) => flags[flag] !== undefined,
   );
-  if (idle !== undefined) throw new UsageError(`-${idle} cannot be used with -check`);
+  if (ineffective !== undefined) throw new UsageError(`-${ineffective} cannot be used with -check`);
   if (flags.config !== undefined && flags.check !== true)
     throw new UsageError(
       '-config needs -check. Restart an agent that was set up by hand in the way that you have started it',
@@ -137,7 +143,10 @@ const versionsOf = (agents: readonly AgentCheck[]): readonly AgentVersion[] =>
       : { role: roleOf(loaded.config), name: loaded.config.name, version },
   );
 
-/** Only a token shows the jobs, and the versions of nodes. An upgrade needs none, and may be what repairs the region. */
+/**
+ * Checks the jobs and versions of the region if there is a token. A failure does not stop the upgrade, which needs no
+ * token and may be what repairs the region.
+ */
 async function readOwnRegion(agents: readonly AgentCheck[], context: Context): Promise<JobsCheck | undefined> {
   const { flags, io, host } = context;
   const region = await withDeadline({ clock: host.clock, timeoutMs: REGION_TIMEOUT_MS }, async (signal) => {
@@ -148,12 +157,12 @@ async function readOwnRegion(agents: readonly AgentCheck[], context: Context): P
     io.writeOut(`The jobs were not checked: ${errorMessage(error)}\n`);
     return undefined;
   });
-  // The connection may be that of another cluster.
+  // The result is ignored if the connection leads to another cluster than the one of this machine's agents.
   const names = new Set(agents.map(({ loaded }) => loaded?.config.name));
   return region?.versions.some(({ name }) => names.has(name)) === true ? region : undefined;
 }
 
-/** Why the upgrade must not go on; empty if it may. */
+/** Explains why the upgrade must not go on. The text is empty if it may. */
 function describeRefusal(agents: readonly AgentCheck[], obstacles: readonly string[], host: SetupHost): string {
   const problems = problemItems(agents);
   const failures = problems.length > 0 ? `Version ${host.version} would not start:\n${problems.join('')}` : '';
@@ -168,11 +177,11 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
   if (tooOld !== '') throw new Error(`${tooOld}\`steppe upgrade -check\` of that release has the notes for that step.`);
   const running = oldestOf(versions.map(({ version }) => version));
   const from = flags.from ?? running;
-  const ofAgents = agents.map((agent) =>
+  const fromAgents = agents.map((agent) =>
     agentItems(agent, typeof jobs === 'string' ? undefined : jobs, flags.from, io),
   );
-  const ofJobs = typeof jobs === 'string' ? [] : [jobItems(jobs, from)];
-  const { obstacles, notes } = joinItems([...ofAgents, ...ofJobs]);
+  const fromJobs = typeof jobs === 'string' ? [] : [jobItems(jobs, from)];
+  const { obstacles, notes } = joinItems([...fromAgents, ...fromJobs]);
   const refusal = describeRefusal(agents, obstacles, host);
   const scope = [
     agents.length === 0

@@ -28,7 +28,8 @@ export async function packSource(
     if (!stats.isFile() && !stats.isDirectory()) throw new Error('it is neither a file nor a directory');
     const listing = listSource(path, realpathSync(directory));
     if (stats.isFile()) {
-      // A job that names a database means it. One that names a key may come from a stranger.
+      // A database that a job names explicitly is uploaded. A key is refused, because the job file may come from a
+      // stranger.
       if (listing.omitted.length > 0 || listing.localData.some(({ kind }) => kind === 'credentials'))
         throw new Error(
           `it seems to hold secrets, which belong in variables. To upload it anyway, add the line !${basename(path)} to .steppeignore beside it`,

@@ -38,7 +38,7 @@ export async function requireAppItems(client: ApiClient, { path, namespace, keys
   if (app === undefined || (task === undefined && !part.startsWith(CRON_PREFIX))) return;
   const id = task === undefined ? partId(app, part) : app;
   const job = await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
-  // The mark is enough, because a job that was copied from an app needs its items too.
+  // The app mark alone is enough here, because a job that was copied from an app needs these items too.
   if (job === undefined || !(hasAppMark(marksOf(job)) || isAppPart(marksOf(job)))) return;
   // This one is the source of all copies, also for an app without a web process.
   const needed = path === variablePath(app) ? Object.values(splitStored(taskOf(job)?.Env).keys) : keysOf(job, path);

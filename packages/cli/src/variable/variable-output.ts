@@ -16,10 +16,10 @@ export const VARIABLE_OUTPUT_FLAGS = {
 } as const satisfies FlagTable;
 
 /**
- * The format that the flags select.
- * @param formats - those of the command
+ * Returns the output format that the flags select.
+ * @param formats - the formats that the command supports
  * @param inTerminal - the default in a terminal
- * @throws UsageError for another format, or for a template that does not belong to it
+ * @throws UsageError for another format, or for a template that does not belong to the format
  */
 export function outputFormat<Format extends string>(
   { out, template }: FlagValues<typeof VARIABLE_OUTPUT_FLAGS>,

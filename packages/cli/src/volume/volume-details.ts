@@ -28,7 +28,7 @@ export const hostVolumeDetails = (volume: HostVolume, { isVerbose, isShort }: Di
     ...(isShort ? [] : [allocations(volume, isVerbose)]),
   ].join('\n\n');
 
-/** A volume has a host path once it has been created. */
+/** A pending volume with a host path has already been created, so its directory may have gone missing. */
 const pendingHint = ({ State, HostPath, NodeID }: HostVolume): readonly string[] =>
   State === 'pending' && HostPath !== ''
     ? [

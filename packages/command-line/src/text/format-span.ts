@@ -6,7 +6,7 @@ const UNITS: readonly (readonly [name: string, ms: number])[] = [
   ['s', 1_000],
 ];
 
-/** A duration in its two largest units: `2d3h`, `12s`, `0s`. */
+/** Formats a duration with its two largest units, such as `2d3h`, `12s` or `0s`. */
 export function formatSpan(ms: number): string {
   let rest = Math.max(0, ms);
   const first = UNITS.findIndex(([, size]) => rest >= size);

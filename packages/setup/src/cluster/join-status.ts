@@ -17,7 +17,9 @@ export interface JoinStatus {
   readonly hasLostState: boolean;
 }
 
-/** `unverified`: no connection, or not with a trusted certificate. */
+/**
+ * The reply to a status request. `unverified` means that there was no connection, or none with a trusted certificate.
+ */
 export type StatusReply =
   | ({ readonly kind: 'answered' } & JoinStatus)
   | { readonly kind: 'unverified' | 'unavailable'; readonly problem: string };

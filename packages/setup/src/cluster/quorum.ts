@@ -13,13 +13,13 @@ export const ONLY_TWO = '2 of its 2 servers must work';
 
 /** What a server has recorded about the others. */
 interface KnownServers {
-  /** Of their APIs. */
+  /** The URLs of the other servers' APIs. */
   readonly urls: readonly string[];
   /** The addresses of their etcd members. Unlike the list of peers, these include servers that are down. */
   readonly members: readonly string[];
 }
 
-/** Why the region cannot do without a server for a moment; `undefined` if it can. It needs no token. */
+/** Finds the reason why the region cannot do without a server for a moment, if there is one. It needs no token. */
 export async function findQuorumProblem(
   own: Required<AgentApi>,
   settings: Settings,

@@ -11,14 +11,14 @@ import type { Enrollment } from './enrollment-reply.js';
 const ADMISSION_TIMEOUT_MS = 2_000;
 
 /**
- * Asks every server to admit this machine, in case its ports are closed. Servers do not tell the port of their API, so
- * this takes that of the enrollment. Never rejects.
- * @param key - of the enrollment's certificate
+ * Asks every server to admit this machine, in case the server's ports are closed. Servers do not announce the port of
+ * their API, so all are tried at the port of the server that has enrolled the machine. Never rejects.
+ * @param key - the private key of the enrollment's certificate
  */
 export async function requestAdmission({ api, servers, certificate, ca }: Admission, key: string): Promise<void> {
   const hosts = new Set(servers.flatMap((server) => Object.values(server).map(({ host }) => host)));
   const request = { body: proveMembership(certificate, key), timeoutMs: ADMISSION_TIMEOUT_MS };
-  // During a rotation, servers have certificates of different CAs.
+  // All trusted CAs are accepted, because servers have certificates from different CAs during a rotation.
   const trust = { ...api.trust, ca };
   await Promise.allSettled(
     [...hosts].map((host) => callAgent({ host, port: api.port, trust }, ADMISSION_PATH, request)),

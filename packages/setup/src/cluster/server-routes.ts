@@ -8,7 +8,10 @@ type Servers = Enrollment['servers'];
 
 const answers = async (endpoint: Endpoint): Promise<boolean> => (await tryConnection(endpoint)).error === undefined;
 
-/** The IPv4 address of a name that has both kinds, if it answers. The route to it decides the machine's own address. */
+/**
+ * Replaces a dual-stack host name with an IPv4 address that answers. The choice matters, because the route to the
+ * server decides the machine's own address.
+ */
 export async function preferIpv4(server: Endpoint): Promise<Endpoint> {
   const found = await lookUpHost(server.host).catch(() => []);
   if (!found.some(({ family }) => family === 6)) return server;
@@ -17,15 +20,16 @@ export async function preferIpv4(server: Endpoint): Promise<Endpoint> {
   return candidates[results.indexOf(true)] ?? server;
 }
 
-/** Whether the machine has come to a server at an address that the servers advertise. */
+/** Whether an endpoint's host is an address that one of the servers advertises. */
 export const isAdvertised = ({ host }: Endpoint, servers: Servers): boolean =>
   servers.some(({ rpc, gossip }) => host === rpc.host || host === gossip.host);
 
 /**
- * The servers, for a client with the RPC addresses that it reaches. It begins with the kind at which it has come, because
- * an inner address may be that of another machine here. Its agent moves to the inner ones if they prove to be the servers.
+ * Gives each server the RPC address that a joining client can reach. The kind of address through which the client has
+ * joined, inner or outer, is tried first, because an inner address may belong to another machine in the client's
+ * network. The agent later switches to the inner addresses if they prove to be the servers.
  */
-export function reachedServers(role: AgentRole, servers: Servers, via: Endpoint): Promise<Servers> {
+export function withReachableRpc(role: AgentRole, servers: Servers, via: Endpoint): Promise<Servers> {
   return Promise.all(
     servers.map(async (server) => {
       const { rpc, outerRpc } = server;

@@ -6,8 +6,8 @@ const TIMEOUT_MS = 5_000;
 const REPLY = v.object({ SourceAddress: v.optional(v.pipe(v.string(), v.ip()), '') });
 
 /**
- * The address from which the quickest of some servers sees this machine come.
- * @returns `''` if its reply names none, and `undefined` if none answers
+ * Asks servers from which address they see this machine connect, and takes the first answer.
+ * @returns `''` if the reply names no address, and `undefined` if no server answers
  */
 export const fetchSourceAddress = (apis: readonly Required<AgentApi>[]): Promise<string | undefined> =>
   Promise.any(apis.map((api) => callAgent(api, '/v1/join/ca', { timeoutMs: TIMEOUT_MS }))).then(

@@ -21,7 +21,7 @@ export function forgetMachine(destination: string, environment: Environment): vo
   changeFields({ machines: readMachines(environment).filter((each) => each !== destination) }, environment);
 }
 
-/** Gives the saved connection another address, because its server is being removed. */
+/** Changes the address of the saved connection, for when its server is being removed. */
 export function preferServer(address: string, environment: Environment): void {
   changeFields({ address }, environment);
 }

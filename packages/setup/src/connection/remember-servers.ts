@@ -4,14 +4,14 @@ import { isDeepStrictEqual } from 'node:util';
 import { readFields, requireConnectionFile, writeFields } from './connection-file.js';
 import { outerServersIn, type SavedConnection } from './saved-connection.js';
 
-/** What a server has reported. */
+/** The addresses of the region's servers, as one of them has reported them. */
 interface Reported extends Pick<SavedConnection, 'outerServers'> {
   readonly servers: readonly string[];
 }
 
 /**
- * Stores the servers that one of them has reported, unless the connection was replaced meanwhile. Never throws.
- * Outer addresses stay out of `servers`, which has one address for each server.
+ * Stores the reported servers in the saved connection, unless that has been replaced meanwhile. Never throws. Outer
+ * addresses are kept out of `servers`, which has one address for each server.
  */
 export function rememberServers(
   used: SavedConnection,
@@ -31,8 +31,8 @@ export function rememberServers(
     // An address that was never listed may be a load balancer or a DNS name.
     const own = earlier.find((inner) => [inner, earlierOuter?.[inner]].includes(used.address));
     const hasLeft = own !== undefined && ![...servers, ...Object.values(outerServers ?? {})].includes(used.address);
-    const heir = own !== undefined && servers.includes(own) ? own : first;
-    const successor = own === used.address ? heir : (outerServers?.[heir] ?? heir);
+    const nextServer = own !== undefined && servers.includes(own) ? own : first;
+    const successor = own === used.address ? nextServer : (outerServers?.[nextServer] ?? nextServer);
     writeFields(file, { ...fields, address: hasLeft ? successor : used.address, servers, outerServers });
   } catch {
     // Commands also work with a home directory that is read-only.

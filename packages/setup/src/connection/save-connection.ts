@@ -68,9 +68,10 @@ export function updateConnection(change: Change, host: SetupHost): void {
 }
 
 /**
- * Deletes the connections to an agent that is gone, unless they have a token.
- * @param keep - gets the file of each such connection, with the rights of its user, and returns where it stays
- * @returns those places
+ * Deletes the saved connections to an agent that is gone, unless they have a token.
+ * @param keep - is called with the file of each connection that has a token, with the rights of that file's user, and
+ * returns the path at which the file is kept
+ * @returns the paths of the kept files
  */
 export function forgetConnection(
   address: string,
@@ -145,7 +146,7 @@ function saveForUser(environment: Environment, { ca, layout, ...connection }: Co
   return true;
 }
 
-/** Of the effective user; `undefined` for one without an account. */
+/** Returns the home directory of the effective user, or `undefined` if that user has no account. */
 function homeOfUser(): string | undefined {
   try {
     return userInfo().homedir;

@@ -16,11 +16,14 @@ export interface SavedConnection {
   /** Path of the CA's certificate. */
   readonly caCert: string;
   readonly tlsServerName: string;
-  /** Empty if there is none. Send it only to `address`, `servers` and `outerServers`. */
+  /** The ACL token, or an empty string. Send it only to `address`, `servers` and `outerServers`. */
   readonly token: string;
   /** The known servers of the region. Absent unless `caCert` and `tlsServerName` can prove that an address is a server's. */
   readonly servers?: readonly string[];
-  /** Where hosts outside their network reach those of `servers` that have two addresses. Absent without any. */
+  /**
+   * Maps entries of `servers` to their outer addresses, for hosts outside their network. It is absent if there are
+   * none.
+   */
   readonly outerServers?: Readonly<Record<string, string>>;
 }
 
@@ -28,7 +31,7 @@ export interface SavedConnection {
 export const parseServers = (text: string): readonly string[] =>
   [...new Set(text.split(/\s+/))].filter(isServerUrl).slice(0, MAX_SERVERS);
 
-/** The valid entries of `outerServers` for these servers, to be spread into a connection. */
+/** Picks the valid entries of `outerServers` for these servers, in a form that can be spread into a connection. */
 export function outerServersIn(value: unknown, servers: readonly string[]): Pick<SavedConnection, 'outerServers'> {
   const pairs = servers.flatMap((inner) => {
     const outer = isObject(value) ? value[inner] : undefined;
@@ -37,7 +40,7 @@ export function outerServersIn(value: unknown, servers: readonly string[]): Pick
   return pairs.length === 0 ? {} : { outerServers: Object.fromEntries(pairs) };
 }
 
-/** All addresses that may get the token. */
+/** Lists all addresses to which the token may be sent. */
 export const addressesOf = ({
   address,
   servers = [],

@@ -5,7 +5,7 @@ import { join } from 'node:path';
  * Deletes a directory without following links, except the paths to keep and the directories above them.
  * @param root - a real path. If it is among the paths to keep, it is emptied.
  * @param removePath - deletes a whole tree, whatever tasks have left in it
- * @returns those of the paths to keep that are below it
+ * @returns the paths to keep that are below `root`
  */
 export async function deleteTree(
   root: string,

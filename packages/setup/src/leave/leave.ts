@@ -85,7 +85,7 @@ export async function leaveCluster(flags: LeaveFlags, host: SetupHost & NodeClea
       // Also after a failure, because a repetition no longer knows the agents that are deleted by then.
       if (kept.length > 0) host.print(`\nKept:\n${kept.map((line) => `  ${line}`).join('\n')}`);
     }
-    // `machine remove` goes on to end the machine's access, and has its own advice.
+    // `machine remove` prints its own advice, after it has revoked the machine's access.
     if (!deletes && !isRemote(host)) host.print(`\n${describeNextSteps(outcomes, flags, invocationOf(layout, host))}`);
   });
 }

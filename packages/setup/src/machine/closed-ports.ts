@@ -12,12 +12,12 @@ interface Agent {
   readonly settings: Pick<Settings, 'closesPorts' | 'httpPort'>;
 }
 
-/** The search path of `sudo` or `su` may lack the directories of system tools. */
+/** Runs nft with a fixed `PATH`, because the one of `sudo` or `su` may lack the directories of system tools. */
 const nft = ({ run }: SetupHost, ...args: readonly string[]): ReturnType<SetupHost['run']> =>
   run('env', 'PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin', 'nft', ...args);
 
-/** Why the machine could not close the ports of an agent with these settings. Changes nothing. */
-export async function checkClosing({ closesPorts }: Agent['settings'], host: SetupHost): Promise<readonly Problem[]> {
+/** Checks that nft works if the agent is to close its ports. It changes nothing. */
+export async function checkFirewall({ closesPorts }: Agent['settings'], host: SetupHost): Promise<readonly Problem[]> {
   const { isOk, output } = closesPorts ? await nft(host, 'list', 'tables') : { isOk: true, output: '' };
   if (isOk) return [];
   const remedy = host.uid === 0 ? 'Install the package nftables' : 'Use sudo';
@@ -29,7 +29,10 @@ export async function checkClosing({ closesPorts }: Agent['settings'], host: Set
   ];
 }
 
-/** @throws SETUP_FAILED if a running agent should have closed its ports, and has not */
+/**
+ * Checks that a running agent with `close_ports` has created its firewall table.
+ * @throws SETUP_FAILED otherwise
+ */
 export async function requireClosedPorts({ layout, settings }: Agent, host: SetupHost): Promise<void> {
   if (!settings.closesPorts || (await nft(host, 'list', 'table', 'inet', closedPortsTable(settings.httpPort))).isOk)
     return;
@@ -38,12 +41,15 @@ export async function requireClosedPorts({ layout, settings }: Agent, host: Setu
   );
 }
 
-/** Deletes the firewall table of a stopped agent. @returns what was kept */
+/**
+ * Deletes the firewall table of a stopped agent.
+ * @returns a description of the table if it could not be deleted
+ */
 export async function openPorts({ layout, settings }: Agent, host: SetupHost): Promise<readonly string[]> {
   const file = join(layout.dataDir, CLOSED_PORTS_FILE);
   if (!settings.closesPorts && !isPresent(file)) return [];
   const table = `table inet ${closedPortsTable(settings.httpPort)}`;
-  // Adding it first makes the deletion succeed if there is none.
+  // The table is added first, so that the deletion also succeeds if it did not exist.
   if (!(await nft(host, `add ${table}; delete ${table}`)).isOk)
     return [`the nftables ${table}: nft could not delete it`];
   rmSync(file, { force: true });

@@ -8,7 +8,7 @@ import { hostname } from 'node:os';
 
 /** What the program that offers the commands provides. */
 interface ProgramHost {
-  /** Of Steppe. */
+  /** The version of Steppe. */
   readonly version: string;
   readonly environment: Environment;
   readonly writeOut: (text: string) => void;
@@ -16,7 +16,7 @@ interface ProgramHost {
   readonly input: () => AsyncIterable<Uint8Array>;
   /** Finds etcd in a search path, or throws what is wrong with it. Absent in a program that cannot be a server. */
   readonly findEtcd?: (path: string) => Promise<string>;
-  /** Without it, the servers are not told of a client's restart. */
+  /** Announces a client's restart to the servers. If it is absent, they are not told. */
   readonly restartLink?: RestartLink;
 }
 

@@ -95,7 +95,10 @@ export async function updateUnits(layout: Layout, isUpgrade: boolean, host: Setu
   if (hasChanged) await mustRun(host, 'systemctl', 'daemon-reload');
 }
 
-/** Lets a server's unit change the firewall, or no longer. @returns whether that was different */
+/**
+ * Grants or revokes the capability of a server's unit to change the firewall.
+ * @returns whether anything has changed
+ */
 export async function allowFirewall(isAllowed: boolean, host: SetupHost): Promise<boolean> {
   if (isAllowed === isPresent(DROP_IN)) return false;
   if (isAllowed) {

@@ -7,7 +7,7 @@ export interface Invocation {
   readonly program: string;
   /** The `-dir` that `init` or `join` was given, if any. */
   readonly dir: string | undefined;
-  /** Whether the user has run `steppe machine`, and so has no join token. */
+  /** Whether the command runs on behalf of `steppe machine`, whose user has no join token. */
   readonly isRemote?: boolean;
 }
 

@@ -83,7 +83,7 @@ ${state.join('\n')}  }
 `;
 }
 
-/** All servers of a region need the same enforcement, so a joining one copies it if it is not the default. */
+/** All servers of a region need the same enforcement, so a joining server writes it out if it is not the default. */
 const introductionBlock = ({ enforcement }: Settings): string =>
   enforcement === 'strict' ? '' : `\n  client_introduction {\n    enforcement = ${quote(enforcement)}\n  }\n`;
 

@@ -1,6 +1,6 @@
 import { systemCode } from '../errors.js';
 
-/** It can share a region with the 3.4 and 3.5 of Debian and Ubuntu, and can be upgraded to 3.6. */
+/** This release of etcd works in one cluster with the 3.4 and 3.5 of Debian and Ubuntu, and can be upgraded to 3.6. */
 const RELEASE = 'v3.5.26';
 
 const PACKAGE_REMEDY =
@@ -8,13 +8,16 @@ const PACKAGE_REMEDY =
 const SINGLE_REMEDY = 'For a region with only this server, pass -single instead.';
 
 interface Server {
-  /** As Node.js or `uname -m` names it. */
+  /** The CPU architecture, as Node.js or `uname -m` names it. */
   readonly architecture: string;
-  /** Whether it founds the region, and could therefore do without etcd. */
+  /** Whether this is the region's first server, which could do without etcd. */
   readonly isFirst: boolean;
 }
 
-/** How to get etcd where the distribution's is too old. `/usr/local/bin` precedes `/usr/bin`, also for units. */
+/**
+ * Explains how to install etcd if the distribution's is too old. It goes to `/usr/local/bin`, which precedes `/usr/bin`
+ * in the search path, also for systemd units.
+ */
 export function newerEtcdRemedy({ architecture, isFirst }: Server): string {
   const name = `etcd-${RELEASE}-linux-${['arm64', 'aarch64'].includes(architecture) ? 'arm64' : 'amd64'}`;
   const download = `curl -fsSL https://github.com/etcd-io/etcd/releases/download/${RELEASE}/${name}.tar.gz`;
@@ -22,7 +25,10 @@ export function newerEtcdRemedy({ architecture, isFirst }: Server): string {
   return `Install a release of the etcd project, as root: \`${download} | ${unpack}\`.${isFirst ? ` ${SINGLE_REMEDY}` : ''}`;
 }
 
-/** @param error - why no etcd was found */
+/**
+ * Explains how to get a usable etcd.
+ * @param error - the reason why none was found
+ */
 export const etcdRemedy = (error: unknown, server: Server): string =>
   systemCode(error) === 'ETCD_TOO_OLD'
     ? newerEtcdRemedy(server)

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { judgeNat, type NatFacts } from './nat.js';
+import { checkNat, type NatFacts } from './nat.js';
 import { DEFAULT_SETTINGS } from './settings.js';
 
 const [INNER, OUTER] = ['10.1.0.5', '192.0.2.5'];
@@ -9,13 +9,13 @@ const FLAT: NatFacts = {
   settings,
   isAddressGiven: false,
   localAddresses: [INNER, '10.2.0.5'],
-  detour: undefined,
+  unadvertisedEndpoint: undefined,
   innerHosts: ['10.0.0.1'],
   lacksRoute: false,
   isInside: true,
   source: INNER,
 };
-const OUTSIDE = { detour: { host: '192.0.2.1', port: 4_646 }, isInside: false, source: OUTER };
+const OUTSIDE = { unadvertisedEndpoint: { host: '192.0.2.1', port: 4_646 }, isInside: false, source: OUTER };
 const withOuter = { ...settings, outerAddress: OUTER };
 
 test.each<[string, Partial<NatFacts>]>([
@@ -27,11 +27,11 @@ test.each<[string, Partial<NatFacts>]>([
   ['that advertises its outer address', { settings: { ...settings, address: OUTER }, source: OUTER }],
   ['beside the servers, as a client with an outer address', { role: 'client', settings: withOuter }],
 ])('a machine %s is not told of NAT', (_, facts) => {
-  expect(judgeNat({ ...FLAT, ...facts })).toEqual({ settings: facts.settings ?? settings });
+  expect(checkNat({ ...FLAT, ...facts })).toEqual({ settings: facts.settings ?? settings });
 });
 
 test('a server behind NAT is warned, with the flags that work', () => {
-  expect(judgeNat({ ...FLAT, source: OUTER })).toEqual({
+  expect(checkNat({ ...FLAT, source: OUTER })).toEqual({
     settings,
     warning: expect.stringContaining(`-address=${OUTER} -bind=${INNER}`),
   });
@@ -41,15 +41,15 @@ test.each([
   ['server', '-address=OUTER -bind=INNER'],
   ['client', 'start -outer-address=OUTER'],
 ] as const)('a %s that cannot reach the inner addresses is told what the servers need', (role, remedy) => {
-  expect(judgeNat({ ...FLAT, ...OUTSIDE, role, lacksRoute: true }).problem?.remedy).toContain(remedy);
+  expect(checkNat({ ...FLAT, ...OUTSIDE, role, lacksRoute: true }).problem?.remedy).toContain(remedy);
 });
 
 test('a client in another network advertises an outer address that it was given, and guesses none', () => {
   const facts = { ...FLAT, ...OUTSIDE, role: 'client' } as const;
-  expect(judgeNat({ ...facts, settings: withOuter })).toEqual({ settings: { ...withOuter, address: OUTER } });
-  expect(judgeNat(facts)).toEqual({ settings, warning: expect.stringContaining(`-outer-address=${OUTER}`) });
+  expect(checkNat({ ...facts, settings: withOuter })).toEqual({ settings: { ...withOuter, address: OUTER } });
+  expect(checkNat(facts)).toEqual({ settings, warning: expect.stringContaining(`-outer-address=${OUTER}`) });
 });
 
 test('a client that reaches the servers only from outside records its own address as the outer one', () => {
-  expect(judgeNat({ ...FLAT, ...OUTSIDE, role: 'client', source: INNER }).settings.outerAddress).toBe(INNER);
+  expect(checkNat({ ...FLAT, ...OUTSIDE, role: 'client', source: INNER }).settings.outerAddress).toBe(INNER);
 });

@@ -21,7 +21,7 @@ export function reconfigured(text: string, { role, from, to, obsoleteServers }: 
   if (hasMoved(from, to)) move(editor, from, to);
   if (to.outerAddress !== from.outerAddress) editor.set('advertise.outer', to.outerAddress);
   if (to.closesPorts !== from.closesPorts) editor.setSwitch('close_ports', to.closesPorts);
-  // A key that has its default again is removed.
+  // A key is removed when it returns to its default.
   if (to.outerAddress === '' && from.outerAddress !== '') editor.unset('advertise.outer');
   if (!to.closesPorts && from.closesPorts) editor.unset('close_ports');
   if (to.gossipKey !== from.gossipKey) editor.set('server.encrypt', to.gossipKey);

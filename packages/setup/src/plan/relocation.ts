@@ -18,7 +18,7 @@ const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 const deviceOf = (address: string, interfaces: Network['interfaces']): string =>
   interfaces.find((each) => each.address === address)?.interface ?? '';
 
-/** Behind NAT, only the bound address has one. */
+/** Finds the interface of an agent's address. Behind NAT, only the bind address is on an interface. */
 export const ownDevice = (
   { address, bind }: Pick<Settings, 'address' | 'bind'>,
   interfaces: Network['interfaces'],
@@ -35,7 +35,7 @@ export function relocated(settings: Settings, flags: StartFlags, network: Networ
   const isDirect = settings.bind === settings.address;
   const { 'outer-address': outerAddress = settings.outerAddress, 'close-ports': closesPorts = settings.closesPorts } =
     flags;
-  // A machine that advertises its outer address goes on doing so.
+  // A machine that advertises its outer address keeps doing so when that address changes.
   const kept = (!isDirect && settings.address === settings.outerAddress && outerAddress) || settings.address;
   const address = flags.address ?? (isDirect || isAny ? successor : undefined) ?? kept;
   const bind = flags.bind ?? (isDirect ? address : ((isAny ? undefined : successor) ?? settings.bind));
@@ -55,6 +55,6 @@ function successorOf({ device, address, bind }: Settings, { interfaces, route }:
 
 export const hasMoved = (from: Settings, to: Settings): boolean => from.address !== to.address || from.bind !== to.bind;
 
-/** Whether the agent has to restart, because it reads these settings only when it starts. */
+/** Whether network settings have changed. The agent must then restart, because it reads them only when it starts. */
 export const hasNewNetwork = (from: Settings, to: Settings): boolean =>
   hasMoved(from, to) || from.outerAddress !== to.outerAddress || from.closesPorts !== to.closesPorts;

@@ -18,7 +18,9 @@ export const SETTINGS = v.object({
   name: v.nullish(v.string(), ''),
   address: v.nullish(v.string(), ''),
   bind: v.nullish(v.string(), ''),
-  /** Where hosts outside the machine's network reach it; empty if that is `address`, or unknown. */
+  /**
+   * The address at which hosts outside the machine's network reach it. It is empty if that is `address`, or unknown.
+   */
   outerAddress: v.nullish(v.string(), ''),
   closesPorts: v.nullish(v.boolean(), false),
   /** The network interface of `bind`; empty if it has none. */
@@ -31,7 +33,7 @@ export const SETTINGS = v.object({
   ipAddresses: TEXTS,
   /** The other servers: their gossip addresses for a server, and their RPC addresses for a client. */
   servers: TEXTS,
-  /** Of a client; its join token decides. */
+  /** The node pool of a client, which its join token decides. */
   nodePool: v.nullish(v.string(), 'default'),
   nodeClass: v.optional(v.string()),
   gossipKey: v.nullish(v.string(), ''),

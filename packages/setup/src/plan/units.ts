@@ -14,7 +14,10 @@ export const PROGRAMS_DIR = '/usr/local/lib/steppe';
 /** The first line of the units that these commands have installed. */
 export const UNIT_MARK = '# Installed by `steppe init` or `steppe join`, which keep your changes.\n';
 
-/** Added to the unit of a server with `close_ports`, which runs as the user steppe. */
+/**
+ * The drop-in for the unit of a server with `close_ports`. The server runs as the user steppe, so it needs a
+ * capability.
+ */
 export const CLOSED_PORTS_DROP_IN = `# Installed for close_ports = true. \`steppe start\` removes it when that is off.
 [Service]
 AmbientCapabilities=CAP_NET_ADMIN

@@ -15,17 +15,17 @@ Stop old servers first, if any still run. Changes since the backup are lost, so 
 /** Describes how to bring back what was on the nodes with these IDs. */
 export type RecoveryAdvisor = (administration: Administration, nodeIds: readonly string[]) => Promise<string>;
 
-interface Situation {
+interface RestoreContext {
   readonly serverName: string;
-  /** Whether `steppe machine add` runs the restore. */
+  /** Whether the restore runs on behalf of `steppe machine add`. */
   readonly isRemote: boolean;
   readonly advise?: RecoveryAdvisor | undefined;
 }
 
-/** What the operator must do after a restore. It follows the commands that add machines. */
+/** Describes what the operator must do after a restore. The text is printed after the commands that add machines. */
 export async function returnAdvice(
   administration: Administration,
-  { serverName, isRemote, advise }: Situation,
+  { serverName, isRemote, advise }: RestoreContext,
 ): Promise<string> {
   const { api, token } = administration;
   const query = new URLSearchParams({ filter: 'Status != "down"', per_page: `${MAX_NODES}` });
@@ -41,21 +41,25 @@ export async function returnAdvice(
   return `${general}\n${clientSteps(absent, isComplete, { serverName, isRemote })}\n${recovery}`.trimEnd();
 }
 
-/** The servers cannot tell a lost client from one that has not been given their new address yet, so they wait for both. */
+/**
+ * Describes what to do about the clients that have not reconnected. The servers wait for all of them, because they
+ * cannot tell a lost client from one that does not know their new address yet.
+ */
 export function clientSteps(
   absent: readonly Client[],
   isComplete: boolean,
-  { serverName, isRemote }: Situation,
+  { serverName, isRemote }: RestoreContext,
 ): string {
   const names = absent.map(({ Name }) => printable(Name));
-  // Nodes choose their names, so a name may be ambiguous, or look like a flag.
+  // A command uses the ID if the name is ambiguous or looks like a flag, which is possible because nodes name
+  // themselves.
   const removals = absent.map(({ ID }, at) => {
     const name = names[at] ?? '';
-    // The new machine often has the name of the one that it replaces. Only the record of `machine add` tells them apart.
+    // The new machine often has the name of the one that it replaces, so the old one is removed by its ID.
     if (name === serverName && isRemote) return `steppe machine remove ${shellWord(printable(ID))}`;
-    const isClear =
+    const isUnambiguous =
       isComplete && name !== serverName && /^\w[\w.-]*$/.test(name) && names.indexOf(name) === names.lastIndexOf(name);
-    return isClear ? `steppe machine remove ${name}` : `steppe node evict ${shellWord(printable(ID))}`;
+    return isUnambiguous ? `steppe machine remove ${name}` : `steppe node evict ${shellWord(printable(ID))}`;
   });
   const others = isComplete ? [] : ['steppe node evict ID, for others that `steppe node status` lists'];
   return `

@@ -14,11 +14,13 @@ import { readAgentData } from './agent-data.js';
 import { readTrustedCas, type Installation } from './installation.js';
 
 const REMEMBERED = v.object({ servers: v.array(v.string()) });
-/** The default `heartbeat_grace`: an agent may be stopped just before a heartbeat is due. */
+/** A pause up to the default `heartbeat_grace` is safe, even if the agent is stopped just before a heartbeat is due. */
 const SAFE_PAUSE_MS = 10_000;
 const MAX_NAMED_JOBS = 20;
 
-/** `undefined` for a server, and for a client that has never run. */
+/**
+ * Reads the credentials and servers of a client. Returns `undefined` for a server, and for a client that has never run.
+ */
 export function readAccess({ layout, settings }: Installation, host: SetupHost): NodeAccess | undefined {
   const { node, directory } = readAgentData(layout, host);
   const cert = readIfPresent(layout.certificate);
@@ -36,7 +38,10 @@ export function readAccess({ layout, settings }: Installation, host: SetupHost):
   };
 }
 
-/** Asks the servers to wait for a client that is about to be stopped. The restart goes on without them, as it may be the cure. */
+/**
+ * Asks the servers to wait for a client that is about to be stopped. If they cannot be reached, the restart goes on,
+ * because it may be what fixes the connection.
+ */
 export async function announceRestart(agent: Installation, host: SetupHost): Promise<PlannedRestart | undefined> {
   const { restartLink, clock } = host;
   const access = readAccess(agent, host);
@@ -52,7 +57,7 @@ export async function announceRestart(agent: Installation, host: SetupHost): Pro
   return { atMs: clock.monotonic(), index: grant?.index };
 }
 
-/** Warns if a client that is ready again has lost tasks, or may have. */
+/** Warns if a client that is ready again has lost tasks during its restart, or may have. */
 export async function reportLosses(agent: Installation, restart: PlannedRestart, host: SetupHost): Promise<void> {
   const { restartLink, clock } = host;
   const pauseMs = clock.monotonic() - restart.atMs;

@@ -18,7 +18,7 @@ import { LEAVE_FIRST } from './membership.js';
 /** The answers of a server in the machine's own region. */
 export interface Contact {
   readonly server: Endpoint;
-  /** `undefined` without a leader. */
+  /** The join status, or `undefined` if the region has no leader. */
   readonly status: JoinStatus | undefined;
   /** `undefined` without a valid token. */
   readonly enrollment?: Enrollment;

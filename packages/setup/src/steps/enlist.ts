@@ -6,7 +6,7 @@ import { enroll, type Admission } from '../cluster/enroll.js';
 import { serversOf, type Enrollment } from '../cluster/enrollment-reply.js';
 import { fetchJoinStatus } from '../cluster/join-status.js';
 import { findUnreachablePorts, requestAdmission } from '../cluster/reachability.js';
-import { isAdvertised, reachedServers } from '../cluster/server-routes.js';
+import { isAdvertised, withReachableRpc } from '../cluster/server-routes.js';
 import { fetchSourceAddress } from '../cluster/source-address.js';
 import type { JoinFlags } from '../commands/flags.js';
 import { failure, listProblems, problemsOf, refusal, refuseIfAny, type Problem } from '../errors.js';
@@ -14,7 +14,7 @@ import { tryConnection } from '../machine/ports.js';
 import type { SetupHost } from '../machine/setup-host.js';
 import type { Endpoint } from '../plan/endpoint.js';
 import type { Layout } from '../plan/layout.js';
-import { judgeNat } from '../plan/nat.js';
+import { checkNat } from '../plan/nat.js';
 import { hostsOf, invalidSettings, settingsOf, type Settings } from '../plan/settings.js';
 import { answerIn, contactRegion, type Contact } from './contact-region.js';
 import {
@@ -142,27 +142,33 @@ async function enlistFirstTime(request: Request, host: SetupHost): Promise<Insta
   return installation;
 }
 
-/** Tries the ways to the servers. @returns the settings with the servers that the machine reaches */
+/**
+ * Probes the routes to the servers.
+ * @returns the problems, and the settings with the addresses at which the machine reaches the servers
+ */
 async function checkNetwork(
   { layout: { role }, flags, server }: Request,
   { settings, enrollment }: { readonly settings: Settings; readonly enrollment: Admission },
   host: SetupHost,
 ): Promise<{ readonly settings: Settings; readonly problems: readonly Problem[] }> {
   const { api } = enrollment;
-  const servers = await reachedServers(role, enrollment.servers, server);
-  const detour = isAdvertised(server, enrollment.servers) ? undefined : server;
+  const servers = await withReachableRpc(role, enrollment.servers, server);
+  const unadvertisedEndpoint = isAdvertised(server, enrollment.servers) ? undefined : server;
   const innerHosts = enrollment.servers.map(({ rpc, gossip }) => (role === 'server' ? gossip : rpc).host);
   const [closed, innerSource] = await Promise.all([
     findUnreachablePorts(role, { ...enrollment, servers }, host.warn),
-    // The way through an outer address or a load balancer does not show how the servers see their neighbours.
-    fetchSourceAddress(detour === undefined ? [api] : innerHosts.map((inner) => ({ ...api, host: inner }))),
+    // The inner addresses are asked, because a connection through an outer address or a load balancer does not show
+    // which source address the servers see in their own network.
+    fetchSourceAddress(
+      unadvertisedEndpoint === undefined ? [api] : innerHosts.map((inner) => ({ ...api, host: inner })),
+    ),
   ]);
-  const verdict = judgeNat({
+  const verdict = checkNat({
     role,
     settings,
     isAddressGiven: flags.address !== undefined,
     localAddresses: host.interfaces().map(({ address }) => address),
-    detour,
+    unadvertisedEndpoint,
     innerHosts,
     lacksRoute: closed.length > 0 && (role === 'server' || servers.some(({ outerRpc }) => outerRpc === undefined)),
     isInside: innerSource !== undefined,

@@ -59,7 +59,10 @@ export async function addLocalClient(
   rmSync(layout.pendingJoin, { force: true });
 }
 
-/** A restored region has the node of the lost machine, often with this name, which the servers refuse unless that node is down. */
+/**
+ * Finds a name that no live node has. A restored region still lists the lost machine's node, often with the wanted
+ * name, and the servers refuse a duplicate unless that node is down.
+ */
 async function findFreeName(wanted: string, { api, token }: Administration): Promise<string> {
   const { body } = await callAgent(api, '/v1/nodes', { token });
   const taken = new Set(tryDecodeJson(NODES, body)?.flatMap(({ Name, Status }) => (Status === 'down' ? [] : Name)));

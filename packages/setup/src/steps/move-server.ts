@@ -13,15 +13,21 @@ import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
 import { findAgentProblem } from './start-agent.js';
 
-/** Without a leader nobody tells, but by then the others suspect the server, and only its old address could refute that. */
+/**
+ * How long to wait for the other servers to drop the old address. Without a leader, nobody can confirm that. But after
+ * the shorter time they suspect the server, and only its old address could refute the suspicion.
+ */
 const WAIT_MS = { withLeader: 60_000, withoutLeader: 20_000 };
 const POLL_MS = 500;
 
 const knownUrls = ({ layout }: Installation): readonly string[] =>
   parseServers(readIfPresent(join(layout.dataDir, 'server-urls')) ?? '');
 
-/** The other servers, if this one would go on answering their probes at its old address. They would never take the new one. */
-export function findPeersToOutwait(server: Installation, to: Settings): readonly Endpoint[] {
+/**
+ * Lists the other servers if the moved server would still answer their gossip probes at its old address. They would
+ * then never accept the new address, so it must stay stopped until they have dropped the old one.
+ */
+export function findPeersToAwait(server: Installation, to: Settings): readonly Endpoint[] {
   const { layout, settings: from } = server;
   const stillAnswers = isWildcard(to.bind) || to.bind === from.bind || to.bind === from.address;
   if (layout.role !== 'server' || from.address === to.address || !stillAnswers) return [];
@@ -30,7 +36,10 @@ export function findPeersToOutwait(server: Installation, to: Settings): readonly
     .filter(({ host, port }) => host !== from.address || port !== from.httpPort);
 }
 
-/** Whether the region can spare a working server for the move. For one that does not work, the move may be the cure. */
+/**
+ * Checks that the region can spare a working server during its move. A server that does not work may always move,
+ * because the move may fix it.
+ */
 export async function checkMove(server: Installation, host: SetupHost): Promise<readonly Problem[]> {
   if ((await findAgentProblem(server, undefined, host)) !== undefined) return [];
   const known = { urls: knownUrls(server), members: readAgentData(server.layout, host).etcdMembers };
@@ -46,7 +55,11 @@ export async function checkMove(server: Installation, host: SetupHost): Promise<
 }
 
 /** Waits, for a bounded time, until the leader no longer lists the stopped server. */
-export async function outwaitPeers(server: Installation, peers: readonly Endpoint[], host: SetupHost): Promise<void> {
+export async function awaitAddressRelease(
+  server: Installation,
+  peers: readonly Endpoint[],
+  host: SetupHost,
+): Promise<void> {
   const { address, serfPort } = server.settings;
   host.print(`Waiting until the other servers have given up the address ${address} ...`);
   const startedMs = host.clock.monotonic();

@@ -1,7 +1,7 @@
 import { readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { serversOf } from '../cluster/enrollment-reply.js';
-import { reachedServers } from '../cluster/server-routes.js';
+import { withReachableRpc } from '../cluster/server-routes.js';
 import { updateConnection } from '../connection/save-connection.js';
 import { refuseIfAny, type Problem } from '../errors.js';
 import { hasBegunToLeave } from '../leave/ask-agent.js';
@@ -21,7 +21,7 @@ import {
   updateRecord,
   type Installation,
 } from './installation.js';
-import { checkMove, findPeersToOutwait, outwaitPeers } from './move-server.js';
+import { checkMove, findPeersToAwait, awaitAddressRelease } from './move-server.js';
 import { refreshCredentials } from './refresh-credentials.js';
 import { fetchOwnVersion, refuseOutdatedAgent } from './running-versions.js';
 import { findAgentProblem, isHeldBack, stopForRestart, type AgentStart } from './start-agent.js';
@@ -63,13 +63,13 @@ export async function reconcile(
   const data = readAgentData(earlier.layout, host);
   const repair = await planRepair(situation, data, host);
   refuseIfAny(obstaclesTo(repair, situation));
-  const peers = findPeersToOutwait(earlier, repair.settings);
+  const peers = findPeersToAwait(earlier, repair.settings);
   if (peers.length > 0 && survey.running !== undefined) refuseIfAny(await checkMove(earlier, host));
   if (repair.isStuck) host.print(`Restarting the ${earlier.layout.role}, because the region does not see it.`);
   const restart = repair.needsRestart
     ? await stopForRestart(earlier, { ...survey, servers: repair.settings.servers }, host)
     : undefined;
-  if (peers.length > 0) await outwaitPeers(earlier, peers, host);
+  if (peers.length > 0) await awaitAddressRelease(earlier, peers, host);
   completeInstallation(earlier, host);
   if (repair.isSuperseded) {
     const aside = moveAside(data.directory, host.clock.now());
@@ -134,7 +134,7 @@ async function peersOf({ earlier, survey, contact }: Situation): Promise<readonl
   const { role } = earlier.layout;
   const listed = contact.status ?? contact.enrollment;
   if (role === 'client')
-    return serversOf(role, { servers: await reachedServers(role, listed?.servers ?? [], contact.server) });
+    return serversOf(role, { servers: await withReachableRpc(role, listed?.servers ?? [], contact.server) });
   const port = earlier.settings.serfPort;
   const own = new Set([earlier, survey].map(({ settings }) => formatEndpoint({ host: settings.address, port })));
   // Without a leader the port cannot be looked up, but it is usually the same on all servers.
@@ -179,7 +179,7 @@ function writeSettings({ earlier, contact }: Situation, to: Settings, host: Setu
   if (from.address !== to.address) {
     host.print(`The address of the ${layout.role} is now ${to.address}, instead of ${from.address}.`);
   }
-  // Ports are on the bound address, unless that stands for all.
+  // The ports of tasks are on the bind address, or on the advertised address if the bind address is a wildcard.
   if (layout.role === 'client' && (from.bind !== to.bind || (isWildcard(to.bind) && from.address !== to.address)))
     host.warn('Allocations keep their address. Replace those that have ports with `steppe alloc stop`.');
   if (from.outerAddress !== to.outerAddress)

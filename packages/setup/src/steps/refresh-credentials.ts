@@ -93,6 +93,6 @@ function findFault({ layout, settings }: Installation, { clock }: SetupHost, off
     return isIP(address) !== 0 && !has(chain) && (offered === undefined || has(offered.certificate));
   };
   if (lacks(settings.address)) return 'certificate of the previous address';
-  // A client gets only one address.
+  // The outer address is checked only for a server, because a client's certificate has only one address.
   return layout.role === 'server' && lacks(settings.outerAddress) ? 'certificate without the outer address' : undefined;
 }

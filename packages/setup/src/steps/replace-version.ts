@@ -20,8 +20,8 @@ const DEFAULT_WAIT_MS = 120_000;
 const POLL_MS = 1_000;
 
 /**
- * Restarts a running agent if it has another version than this program, or for an upgrade another Node.js.
- * @returns the restart of a client
+ * Restarts a running agent if it has another version than this program or, in an upgrade, another Node.js.
+ * @returns the announced restart, if the agent is a client
  * @throws SETUP_FAILED
  */
 export async function replaceOtherVersion(
@@ -49,7 +49,7 @@ export async function replaceOtherVersion(
   if (!force) await refuseOutdatedServers(installation, `The ${layout.role} ${settings.name} was not restarted.`, host);
   host.print(differs);
   if (upgrade === undefined) {
-    // `upgrade` has made this check already, for all agents of the machine.
+    // `upgrade` skips this check, because it has already made it for all agents of the machine.
     const [node, program] = host.agent;
     const { isOk, output } = await host.run(node, program, 'upgrade', '-check', `-config=${layout.config}`);
     if (!isOk) throw failure(`It was not restarted. ${output}`);

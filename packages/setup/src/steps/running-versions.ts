@@ -11,10 +11,10 @@ import { readAccess } from './announce-restart.js';
 import { serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
 
-/** A server that is down must not hold a command up for long. */
+/** The timeout is short, so that a server that is down does not delay the command for long. */
 const SERVER_TIMEOUT_MS = 3_000;
 
-/** The version of Steppe in a reply to `/v1/agent/health`, if the agent is known to be Steppe's. */
+/** Reads the version from a reply to `/v1/agent/health`. The agent must be known to be a Steppe agent. */
 export function versionInHealth(status: number, named: unknown): string | undefined {
   if (typeof named !== 'string') return status === 200 ? UNNAMED_VERSION : undefined;
   return /^[\w.+-]{1,40}$/.test(named) ? named : undefined;
@@ -23,24 +23,27 @@ export function versionInHealth(status: number, named: unknown): string | undefi
 const fetchVersion = (api: AgentApi, options?: { readonly timeoutMs: number }): Promise<string | undefined> =>
   callAgent(api, '/v1/agent/health?stale', options).then(
     ({ status, headers }) => versionInHealth(status, headers?.[VERSION_HEADER.toLowerCase()]),
-    // The callers have other ways to say that an agent is silent.
+    // The callers report an agent that does not answer in other ways.
     () => undefined,
   );
 
-/** The version of the agent that answers on the installation's port. */
+/** Fetches the version of the agent that answers on the installation's port. */
 export const fetchOwnVersion = (installation: Installation): Promise<string | undefined> =>
   fetchVersion(ownApi(installation));
 
-/** @throws SETUP_FAILED if the installation's agent runs a version that is too old to be restarted with this one */
+/**
+ * Refuses to restart an agent whose version is too old for a direct upgrade to this one.
+ * @throws SETUP_FAILED
+ */
 export function refuseOutdatedAgent({ layout, settings }: Installation, running: string | undefined): void {
   const refusal = versionRefusal(`The ${layout.role} ${settings.name}`, running);
   if (refusal !== undefined) throw failure(`${refusal}.\nIt was not restarted.`);
 }
 
 /**
- * Asks the servers that an agent has recorded whether they are too old, which needs no token.
- * @param outcome - a sentence about what the command has done to the agent
- * @throws SETUP_FAILED if one is
+ * Checks the versions of the servers that an agent has recorded, which needs no token.
+ * @param outcome - a sentence that says what the command has done to the agent
+ * @throws SETUP_FAILED if a server is too old
  */
 export async function refuseOutdatedServers(agent: Installation, outcome: string, host: SetupHost): Promise<void> {
   const refusals = agent.layout.role === 'server' ? await askPeers(agent) : [await askAsNode(agent, host)];
@@ -60,7 +63,10 @@ function askPeers(agent: Installation): Promise<readonly (string | undefined)[]>
   );
 }
 
-/** A client knows only the RPC addresses of its servers, where a method that 0.6.0 has added tells that release from older ones. */
+/**
+ * Checks the servers' version over RPC, because a client knows only their RPC addresses. It calls a method that was
+ * added in 0.6.0, so older servers do not know it.
+ */
 async function askAsNode(agent: Installation, host: SetupHost): Promise<string | undefined> {
   const access = readAccess(agent, host);
   try {

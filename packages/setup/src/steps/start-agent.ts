@@ -32,7 +32,7 @@ import { readAgentData } from './agent-data.js';
 import { announceRestart, reportLosses } from './announce-restart.js';
 import { answerIn, serverApi } from './contact-region.js';
 import { ownApi, type Installation } from './installation.js';
-import { prepareClosing } from './prepare-closing.js';
+import { updateFirewallCapability } from './firewall-capability.js';
 import { stopAgent } from './local-agents.js';
 import { replaceOtherVersion, requireOwnVersion } from './replace-version.js';
 import { refuseOutdatedServers } from './running-versions.js';
@@ -57,14 +57,14 @@ const STEPS: Readonly<Record<StartStep, (layout: Layout, host: SetupHost) => Pro
   'reload unit': reloadUnit,
 };
 
-/** The facts, with the restart for which the command has stopped the agent. */
+/** The facts for starting an agent, with the announced restart if the command has stopped it. */
 export interface AgentStart extends StartFacts {
   readonly restart?: PlannedRestart | undefined;
 }
 
 /**
  * Stops an agent that the command will start again.
- * @param facts - `servers`: those that it will get, in case its own have moved
+ * @param facts - has the agent's new `servers`, which get the announcement too, in case its old ones have moved
  * @throws SETUP_FAILED
  */
 export async function stopForRestart(
@@ -78,7 +78,7 @@ export async function stopForRestart(
   return restart;
 }
 
-/** A copy would speak for the original. */
+/** A cloned machine announces nothing, because it would do so with the identity of the original. */
 const announceUnlessCopy = async (installation: Installation, host: SetupHost): Promise<PlannedRestart | undefined> =>
   installation.layout.role === 'server' || (await isHeldBack(installation))
     ? undefined
@@ -96,7 +96,7 @@ export async function startAgent(installation: Installation, facts: AgentStart, 
       : announceUnlessCopy(installation, host));
   }
   await updateUnits(layout, upgrade !== undefined, host);
-  await prepareClosing(installation, facts, host);
+  await updateFirewallCapability(installation, facts, host);
   for (const step of startPlan(facts)) await STEPS[step](layout, host);
   const runner = facts.wantsSystemd ? 'systemd' : (facts.running ?? 'background');
   if (runner === 'other' && facts.hasNewCertificate)

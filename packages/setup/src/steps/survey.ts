@@ -5,7 +5,7 @@ import { dirname } from 'node:path';
 import type { InitFlags } from '../commands/flags.js';
 import type { Problem } from '../errors.js';
 import { findEtcdSupervisors } from '../machine/background.js';
-import { checkClosing } from '../machine/closed-ports.js';
+import { checkFirewall } from '../machine/closed-ports.js';
 import { isPresent, isWritable } from '../machine/files.js';
 import { checkDirectoryTrust } from '../machine/ownership.js';
 import { findAddressProblem, listenError } from '../machine/ports.js';
@@ -62,7 +62,7 @@ export async function surveyMachine(subject: Subject, host: SetupHost): Promise<
       ? [...changedFlags(flags, settings, layout.config), ...invalidAddresses(flags)]
       : [...invalidSettings(settings), ...findForeignFiles(layout)]),
     ...unwritableDirectories(layout),
-    ...(await checkClosing(settings, host)),
+    ...(await checkFirewall(settings, host)),
     ...(running === undefined && !wantsSystemd ? checkDirectoryTrust(layout.dataDir, host) : []),
     ...(await checkListening({ ...subject, settings, running })),
     ...(etcd.problem === undefined ? [] : [etcd.problem]),
@@ -145,7 +145,7 @@ async function checkListening({
   }
   const holdsPorts =
     running !== undefined && (earlier === undefined || bind === former || [bind, former].some(isWildcard));
-  // A client follows its interface by itself.
+  // A running client follows a change of its interface's address by itself, so it may already hold the new ports.
   const mayHaveMoved =
     running !== undefined && layout.role === 'client' && (await findAddressProblem(former)) !== undefined;
   return holdsPorts || mayHaveMoved ? [] : checkPorts(layout, settings, earlier !== undefined);

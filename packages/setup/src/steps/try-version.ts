@@ -13,7 +13,7 @@ import type { Layout } from '../plan/layout.js';
 export interface VersionTrial {
   /** Why the agent would not start. */
   readonly problem: string | undefined;
-  /** Names of extensions that have a reserved prefix. */
+  /** Warnings about extensions whose names have a reserved prefix. */
   readonly warnings: readonly string[];
 }
 

@@ -5,7 +5,7 @@ import { createGunzip } from 'node:zlib';
 import { workstationError } from '../errors.js';
 import { isWithin, type TreeEntry } from '../uploads/file-tree.js';
 
-/** A small archive can unpack to any size. Node.js has about 200 MiB. */
+/** The limit for unpacked data, because a small archive can unpack to any size. Node.js takes about 200 MiB. */
 const MAX_BYTES = 2 ** 30;
 
 /**

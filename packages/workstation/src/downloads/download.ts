@@ -33,7 +33,7 @@ export async function storeInCache(path: string, content: string | Uint8Array): 
   await replaceFile(path, content, { flush: 'file', temporary: `${path}.${randomUUID()}` });
 }
 
-/** A command that is killed while it writes leaves one. */
+/** Removes the temporary files that commands have left behind when they were killed during a write. */
 function removePartialFiles(directory: string): void {
   for (const name of readdirSync(directory).filter((each) => PARTIAL.test(each))) {
     const { mtimeMs = Infinity } = statSync(join(directory, name), { throwIfNoEntry: false }) ?? {};

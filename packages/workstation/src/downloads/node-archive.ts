@@ -41,7 +41,7 @@ type Release = v.InferOutput<typeof RELEASE>;
 const VARIABLES = ['STEPPE_NODE_MIRROR', 'NVM_NODEJS_ORG_MIRROR', 'NODEJS_ORG_MIRROR'];
 const REMEDY = 'STEPPE_NODE_MIRROR can name another mirror, or an official .tar.gz file with SHASUMS256.txt beside it.';
 const MAX_LIST_BYTES = 16 * 2 ** 20;
-/** Official archives have about 60 MiB. */
+/** The limit for a download. Official archives of Node.js have about 60 MiB. */
 const MAX_ARCHIVE_BYTES = 256 * 2 ** 20;
 const NEWEST: ReadonlySet<string> = new Set(['node', 'stable', 'latest', 'current']);
 
@@ -94,7 +94,7 @@ export async function fetchNodeArchive(version: string, platform: string, option
   });
   const label = `Node.js ${version} for ${platform}`;
   await reading(new URL(name, base), options, async (url) =>
-    // In memory, an interrupted download leaves nothing behind.
+    // The archive is buffered in memory, so that an interrupted download leaves no file behind.
     storeInCache(path, await readBody(readVerified(url, sha256, label, options), MAX_ARCHIVE_BYTES)),
   );
   await storeInCache(`${path}.sha256`, sha256);

@@ -1,7 +1,4 @@
-/**
- * What the command line and `@steppe/apps` bundle. Not a public API.
- * @packageDocumentation
- */
+/** The internals that the command line and `@steppe/apps` bundle. This is not a public API. @packageDocumentation */
 export { execIn } from '../cluster/exec-in.js';
 export { untilReady } from '../cluster/host-volumes.js';
 export { keepWatching, watchUntil } from '../cluster/keep-watching.js';

@@ -17,7 +17,10 @@ import {
 const KEY = 'steppe.login';
 const TIMEOUT_MS = 60_000;
 
-/** That of Nomad's web UI, so that existing auth methods work. It has no query, because providers compare it exactly. */
+/**
+ * The redirect URI of Nomad's web UI, so that existing auth methods work. It has no query, because providers compare it
+ * exactly.
+ */
 export const REDIRECT_URI = new URL('settings/tokens', document.baseURI).href;
 
 /** Sends no token, because the one to be replaced may have expired. */

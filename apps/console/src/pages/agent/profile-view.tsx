@@ -1,14 +1,14 @@
 import { DataTable } from '../../parts/data-table.js';
 import { FlameGraph } from '../../parts/flame-graph.js';
-import { ownAmounts, type Frame } from '../../parts/frames.js';
+import { selfAmounts, type Frame } from '../../parts/frames.js';
 import { sentence } from '../../parts/sentence.js';
 
-/** Five rows of a heap profile are parts of the process, not functions. */
+/** The number of rows in the table. In a heap profile, five of them are parts of the process instead of functions. */
 const MAX_FUNCTIONS = 10;
 
 export interface Capture {
   readonly profile: Frame;
-  /** What the agent says about the profile, such as that it has few samples or was not recorded. */
+  /** The agent's comments on the profile, for example that it has few samples or was not recorded. */
   readonly comments: readonly string[];
 }
 
@@ -22,10 +22,10 @@ interface ProfileViewProps {
 
 const capitalized = (text: string): string => text.charAt(0).toUpperCase() + text.slice(1);
 
-/** A profile with the agent's comments, its largest functions and its flame graph. */
+/** Shows a profile with the agent's comments, its largest functions and its flame graph. */
 export function ProfileView({ title, measure, format, latest: { profile, comments }, before }: ProfileViewProps) {
   const isEmpty = profile.count === 0;
-  const earlier = before === undefined ? undefined : new Map(ownAmounts(before.profile));
+  const earlier = before === undefined ? undefined : new Map(selfAmounts(before.profile));
   return (
     <>
       <p>
@@ -44,7 +44,7 @@ export function ProfileView({ title, measure, format, latest: { profile, comment
           <DataTable<readonly [name: string, amount: number]>
             caption={`${title}: the largest functions`}
             nothing="No function has a sample."
-            rows={ownAmounts(profile).slice(0, MAX_FUNCTIONS)}
+            rows={selfAmounts(profile).slice(0, MAX_FUNCTIONS)}
             keyOf={([name]) => name}
             columns={[
               { name: 'Function', show: ([name]) => <code class="profile-function">{name}</code> },

@@ -16,14 +16,14 @@ import type { Target } from './target.js';
 const PROFILE_SECONDS = 3;
 
 interface ProfileKind {
-  /** The last segment of its path. */
+  /** The last segment of the profile's path in the API. */
   readonly name: string;
   readonly seconds?: number;
   readonly title: string;
   readonly action: string;
   readonly icon: LucideIcon;
   readonly purpose: string;
-  /** The quantity that the widths of its flame graph divide. */
+  /** The quantity that the widths in the flame graph stand for, such as "the time". */
   readonly measure: string;
   readonly format: (amount: number) => string;
 }
@@ -61,7 +61,7 @@ const BLOCK: ProfileKind = {
   format: formatNanoseconds,
 };
 
-/** The CPU, heap and block profiles of an agent. */
+/** Shows the CPU, heap and block profiles of an agent. */
 export function Profiles({ target }: { readonly target: Target }) {
   const saveSnapshot = async (): Promise<undefined> => {
     const name = `${target.node_id ?? target.server_id ?? 'agent'}.heapsnapshot`;
@@ -89,7 +89,7 @@ export function Profiles({ target }: { readonly target: Target }) {
 interface ProfileCardProps {
   readonly kind: ProfileKind;
   readonly target: Target;
-  /** Further actions. */
+  /** Further actions for the card's header. */
   readonly children?: ComponentChildren;
 }
 
@@ -124,7 +124,7 @@ function ProfileCard({ kind, target, children }: ProfileCardProps) {
   );
 }
 
-/** Without ACLs, a denial has only one cause. */
+/** Explains a 403 from an agent without ACLs, where its only cause is that `enable_debug` is off. */
 function explainDenial(error: unknown): never {
   if (hasAcl || !(error instanceof UnexpectedResponse) || error.status !== 403) throw error;
   throw new Error('Profiling requires "enable_debug = true" in the agent configuration.');

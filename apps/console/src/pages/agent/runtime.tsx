@@ -12,7 +12,7 @@ import type { Target } from './target.js';
 type Metrics = ReplyAt<'get', '/v1/metrics'>;
 
 const MIN_PAUSE_MS = 5_000;
-/** A leader has several gauges for each job, so a large region is asked less often. */
+/** The polling interval grows by a millisecond for each gauge, because a leader has several gauges for each job. */
 const pauseAfter = (metrics: Metrics | undefined): number => Math.max(MIN_PAUSE_MS, metrics?.Gauges?.length ?? 0);
 
 const GAUGES = [
@@ -22,11 +22,11 @@ const GAUGES = [
   ['Buffers outside the heap', 'external_bytes', formatBytes],
 ] as const;
 
-/** The memory and the event loop delay of an agent. */
+/** Shows the memory and the event loop delay of an agent. */
 export function Runtime({ target }: { readonly target: Target }) {
   const { value, error } = usePolled('metrics', (signal) => client.get('/v1/metrics', target, { signal }), pauseAfter);
   const facts = GAUGES.map(([title, name, format]) => {
-    // An old value would hide that the agent has stopped answering.
+    // After an error the last values are not shown, because they would hide that the agent has stopped answering.
     const gauges = error === undefined ? value?.Gauges : undefined;
     const gauge = gauges?.find(({ Name }) => Name.endsWith(`runtime.${name}`));
     return [title, typeof gauge?.Value === 'number' ? format(gauge.Value) : 'unknown'] as const;

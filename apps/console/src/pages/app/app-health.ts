@@ -3,7 +3,7 @@ import { cronId, stepId } from '@steppe/api/internal';
 import { TROUBLED } from '../overview/job-problems.js';
 
 export interface AppHealth {
-  /** That of a job, `unknown` or `not deployed`. */
+  /** A job's health status, `unknown` or `not deployed`. */
   readonly status: string;
   /** Empty if the status says it all. */
   readonly reason: string;
@@ -65,7 +65,7 @@ export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): 
   return verdict(service.Status);
 }
 
-/** Why visitors do not reach an app; empty if they do. */
+/** Explains why visitors cannot reach an app. The text is empty if they can. */
 function domainProblem({ Name, Namespace, Domains }: App, ingress: IngressStatus): string {
   if (Domains.length === 0) return '';
   if (!ingress.Namespaces.includes(Namespace)) return 'No ingress serves the domains of its namespace';
@@ -75,8 +75,8 @@ function domainProblem({ Name, Namespace, Domains }: App, ingress: IngressStatus
   const share = ingress.Shares?.find((each) => each.Namespace === Namespace);
   if (share?.LeftOut.some((each) => each.Job === Name && each.Domains > 0))
     return 'The ingress leaves out domains of it, because its namespace exceeds its share';
-  const bare = Domains.find((domain) => ingress.Uncertified?.includes(domain));
-  return bare === undefined ? '' : `The domain ${bare} has no certificate`;
+  const uncertified = Domains.find((domain) => ingress.Uncertified?.includes(domain));
+  return uncertified === undefined ? '' : `The domain ${uncertified} has no certificate`;
 }
 
 function releaseFailure({ Releases: [newest, before] }: App): string {

@@ -5,7 +5,7 @@ import { usePolled } from '../../parts/usage/use-polled.js';
 
 const PAUSE_MS = 5_000;
 
-/** The recent requests of an app, in words; `undefined` if the ingress logs none. */
+/** Describes the recent requests of an app. Returns `undefined` if the ingress logs none. */
 export function useTraffic({ Name, Namespace }: App, ingress: IngressStatus | undefined): string | undefined {
   const { Enabled = false, AllocID: id = '' } = ingress?.RequestLog ?? {};
   const key = `${id}/${Namespace}/${Name}`;

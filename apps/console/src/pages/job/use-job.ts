@@ -12,7 +12,7 @@ import { hasDeployments, isLauncher } from './job-kind.js';
 export interface JobView {
   readonly of: JobKey;
   readonly job: Job;
-  /** `undefined` if it could not be read. */
+  /** The job's health, or `undefined` if it could not be read. */
   readonly health: JobHealth | undefined;
   /** Whether the job has too many allocations to read them all; `allocations` is then a page of the newest. */
   readonly isLarge: boolean;

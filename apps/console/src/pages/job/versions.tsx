@@ -33,7 +33,7 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
     ({ JobVersion, Status }) => JobVersion === Version && Status === 'failed',
   );
   const values = revertedValues(envsOf(job), envsOf(version)).join(', ');
-  // The choice holds only for the values that it has named.
+  // The state holds the names that the user has confirmed, so the checkbox resets if other values would be reverted.
   const [chosen, choose] = useState('');
   const RevertValues = values !== '' && chosen === values;
   const choice = (

@@ -17,7 +17,7 @@ export function useNodeFilter(): string {
 }
 
 interface NodeFiltersProps {
-  /** Those of the nodes that are shown; the API has no list of all. */
+  /** The datacenters of the nodes that are shown. The API has no list of all datacenters. */
   readonly datacenters: readonly string[];
 }
 

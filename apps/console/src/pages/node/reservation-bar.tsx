@@ -8,7 +8,7 @@ const MAX_SEGMENTS = 40;
 interface ReservationBarProps {
   readonly node: NodeListStub;
   readonly resource: Resource;
-  /** Those that the user may read; `undefined` while they are unknown. */
+  /** The allocations that the user may read, or `undefined` while they are unknown. */
   readonly allocations: readonly AllocationListStub[] | undefined;
   /** By the allocations of all namespaces, if the servers tell. */
   readonly reserved: number | undefined;

@@ -6,7 +6,7 @@ import { timeOf, type Problem } from './problem.js';
 interface ServerFacts {
   readonly autopilot?: OperatorHealthReply | undefined;
   readonly members?: readonly AgentMember[] | undefined;
-  /** Of the agent that serves the page. It has the warnings about its certificates, clock and limits. */
+  /** The health of the agent that serves the page, with the warnings about its certificates, clock and limits. */
   readonly agent?: AgentHealthResponse | undefined;
 }
 

@@ -43,7 +43,7 @@ export async function readDirectory(directory: string, readPage: ReadPage): Prom
     if (page.nextToken === undefined) break;
     page = await readPage(skipDirectory(directory, page, directories) ?? page.nextToken);
   }
-  // Those of several namespaces come one after another.
+  // The entries are sorted, because the API lists one namespace after another.
   const value = {
     directories: [...directories.values()].toSorted((a, b) => ORDER.compare(a.name, b.name)),
     variables: variables.toSorted((a, b) => ORDER.compare(a.Path, b.Path)),

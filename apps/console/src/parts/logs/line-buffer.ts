@@ -9,7 +9,7 @@ export interface Line<O = unknown> {
   readonly spans: readonly Span[];
   /** Whether it is a remark of the console, and not output. */
   readonly isRemark: boolean;
-  /** Whether the line goes on in the next one, because it was too long. */
+  /** Whether the line was too long, and continues in the next one. */
   readonly isBroken: boolean;
   /** Position among the output from before the view was opened; {@link LIVE} for later output. */
   readonly rank: number;
@@ -29,7 +29,7 @@ function piecesOf(raw: string): readonly string[] {
   return Array.from({ length: count }, (_, at) => raw.slice(at * MAX_LENGTH, (at + 1) * MAX_LENGTH));
 }
 
-/** The lines that contain a text in any letter case. A match across a break gives both pieces. */
+/** Finds the lines that contain a text, ignoring case. A match that spans a split line returns both pieces. */
 export function searchLines<O>(lines: readonly Line<O>[], search: string): readonly Line<O>[] {
   const wanted = search.toLowerCase();
   const has = (text: string): boolean => text.toLowerCase().includes(wanted);

@@ -37,7 +37,7 @@ export function pageItems(): readonly Item[] {
       },
     };
   });
-  // Of several buttons that the palette could not tell apart, only one in the page's header is clearly meant.
+  // If several buttons would have the same entry in the palette, only one in the page's header is offered.
   const keys = items.map(keyOf);
   return items.filter((item, index) => {
     const key = keyOf(item);

@@ -153,7 +153,8 @@ const searchServiceAddresses: Source = async ({ text, signal }) => {
   const Context = 'service_addresses';
   const find = (Prefix: string) => client.put('/v1/search', EVERYWHERE, { Prefix, Context }, { signal });
   const replies = [await find(text.toLowerCase())];
-  // Addresses such as 10.0.0.12 may have crowded out 10.0.0.1.
+  // A truncated reply may lack the exact address, as when 10.0.0.12 crowds out 10.0.0.1, so that is searched
+  // separately.
   if (replies[0]?.Truncations[Context] === true) replies.push(await find(`${text}:`));
   return replies
     .flatMap(({ Matches }) => Matches[Context] ?? [])

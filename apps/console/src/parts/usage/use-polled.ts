@@ -16,8 +16,8 @@ export interface Polled<T> {
 
 /**
  * Polls a value that changes with time, so that a blocking query cannot wait for it.
- * @param key - changes with what is read; `undefined` for nothing
- * @param pauseMs - between two reads; a function gets the value that was read
+ * @param key - identifies what is read; nothing is read while it is `undefined`
+ * @param pauseMs - the pause between two reads, or a function that computes it from the last value
  */
 export function usePolled<T>(
   key: string | undefined,

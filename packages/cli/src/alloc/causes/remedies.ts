@@ -9,7 +9,10 @@ const READ_FAILURE = /(?:\)|more) \(.*/s;
 
 const FROM_VAULT_REQUEST = /vault\.(?:read|list|write|pki)\(.*/s;
 
-/** The remedies for a cause, a line for each step. @param namespace - of the job */
+/**
+ * Returns the remedies for a cause, with one line for each step.
+ * @param namespace - the job's namespace
+ */
 export function remedies({ kind, reason }: AllocationCause, namespace: string): readonly string[] {
   if (DENIED.test(FROM_VAULT_REQUEST.exec(reason)?.[0] ?? ''))
     return ['Grant the path in a policy of the Vault role that the task logs in with.'];

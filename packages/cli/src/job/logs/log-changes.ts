@@ -3,7 +3,7 @@ import { AbortScope } from '@steppe/runtime/internal';
 import type { LogRequests } from './log-requests.js';
 import type { LogSource } from './log-sources.js';
 
-/** Nomad reports no changes, so a node that has refused is not asked again for this time. */
+/** A node that has refused to stream changes, as Nomad's always do, is not asked again for this long. */
 const REFUSED_MS = 60_000;
 /** A stream that keeps breaking is opened at most once in this time. */
 const REOPEN_MS = 1_000;

@@ -7,7 +7,7 @@ import type { LogSource } from './log-sources.js';
 export interface LogOutput {
   /**
    * Prints the lines that these bytes complete. Resolves when there is room for more.
-   * @param timeMs - when the task has written them; default: unknown
+   * @param timeMs - when the task wrote the bytes, if that is known
    */
   write(bytes: Uint8Array, timeMs?: number): Promise<void>;
   /** Prints an unfinished line. */
@@ -53,7 +53,7 @@ function namedOutput(
   const tags = new OriginTags(name, { isJson: false });
   // Green to cyan: red would look like an error.
   const coloured = `${ESCAPE}[${32 + (Number.parseInt(query.id.slice(0, 8), 16) % 5)}m[${name}]${ESCAPE}[0m`;
-  /** A line has the time of its first byte. */
+  /** A line's timestamp is the time of its first byte. */
   let unfinished: { readonly timeMs: number | undefined } | undefined;
   const withTimes = (lines: string, timeMs: number | undefined): string => {
     const [first, later] = [timeText(unfinished === undefined ? timeMs : unfinished.timeMs), timeText(timeMs)];

@@ -15,8 +15,8 @@ export class LogPosition {
   }
 
   /**
-   * Parameters of the next request. It repeats the last byte, to tell a file that was read to its end from one that was
-   * deleted. Nomad ignores `file`, and so repeats more.
+   * Returns the parameters of the next request. The request repeats the last byte, to tell a file that was read to its
+   * end from one that was deleted. Nomad ignores `file`, and so repeats more.
    */
   resume(): { readonly file: number; readonly offset: number } {
     this.#hasSeenFile = false;

@@ -8,7 +8,7 @@ interface Verdict {
 }
 
 /** Names the native modules that some nodes cannot load. That is no error, because many packages have a fallback. */
-export function judgeModules(
+export function checkModules(
   modules: readonly NativeModule[],
   systems: readonly NodeSystem[],
   isolation: string,
