@@ -1,10 +1,10 @@
 import { compressWithLabel, labelOf, restoreVolume, saveVolume } from '@steppe/apps/internal';
-import { parseVolumeFile, Restic, volumeFile } from '@steppe/operations/backups/internal';
+import { chooseBackup, parseVolumeFile, Restic, volumeFile } from '@steppe/operations/backups/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { createReadStream, lstatSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { chooseBackup, describeBackup, findRepository, REPOSITORY_FLAGS } from '../backups/fetch-backup.js';
+import { describeBackup, findRepository, REPOSITORY_FLAGS } from '../backups/fetch-backup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';

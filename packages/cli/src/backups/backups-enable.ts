@@ -16,16 +16,23 @@ import {
   BACKUPS_JOB,
   backupsJob,
   checkRepository,
-  DEFAULTS,
+  chooseNode,
+  createJobToken,
+  DEFAULT_SETTINGS,
+  deleteJobTokens,
+  listJobTokens,
   nextRunMs,
   readSettings,
   readStoredSecrets,
   REGION_RECORD,
-  secretsOf,
+  secretsVariable,
+  setDueTime,
+  stopRuns,
   storeSecrets,
   TRIAL_JOB,
   trialJob,
   variablesIn,
+  type BackupSettings,
   type Repository,
   type StoredSecrets,
 } from '@steppe/operations/backups/internal';
@@ -33,23 +40,16 @@ import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isAbsolute } from 'node:path';
-import { eventPrinter, warnTo } from '../app/event-printer.js';
+import { eventPrinter } from '../app/event-printer.js';
 import { PASSPHRASE_VARIABLE, readPassphrase } from '../backup/passphrase.js';
 import { formatUpcoming } from '../format/time.js';
+import { serversOf } from '../machine/addresses.js';
+import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
-import { chooseNode } from './backups-node.js';
 import { runNow } from './backups-run.js';
-import {
-  createToken,
-  deleteTokens,
-  listTokens,
-  openSession,
-  setDue,
-  stopRuns,
-  type BackupsSession,
-} from './backups-session.js';
+import { openSession, type BackupsSession } from './backups-session.js';
 
 export const BACKUPS_PROGRAM = { packageName: '@steppe/cli', name: 'backup-run', from: import.meta.url };
 /** Deriving the key of the region's file alone takes 256 MiB. */
@@ -58,17 +58,29 @@ const MIN_MEMORY = 448;
 const FLAGS = {
   ...CLIENT_FLAGS,
   'passphrase-file': INIT_FLAGS['passphrase-file'],
-  at: { kind: 'string', value: 'cron', usage: `when to back up; initially "${DEFAULTS.at}"` },
-  'time-zone': { kind: 'string', usage: `time zone of -at, such as Europe/Berlin; initially ${DEFAULTS.timeZone}` },
-  'keep-daily': { kind: 'int', usage: `days of which the last backup is kept; initially ${DEFAULTS.keepDaily}` },
-  'keep-weekly': { kind: 'int', usage: `weeks of which the last backup is kept; initially ${DEFAULTS.keepWeekly}` },
-  'keep-monthly': { kind: 'int', usage: `months of which the last backup is kept; initially ${DEFAULTS.keepMonthly}` },
+  at: { kind: 'string', value: 'cron', usage: `when to back up; initially "${DEFAULT_SETTINGS.at}"` },
+  'time-zone': {
+    kind: 'string',
+    usage: `time zone of -at, such as Europe/Berlin; initially ${DEFAULT_SETTINGS.timeZone}`,
+  },
+  'keep-daily': {
+    kind: 'int',
+    usage: `days of which the last backup is kept; initially ${DEFAULT_SETTINGS.keepDaily}`,
+  },
+  'keep-weekly': {
+    kind: 'int',
+    usage: `weeks of which the last backup is kept; initially ${DEFAULT_SETTINGS.keepWeekly}`,
+  },
+  'keep-monthly': {
+    kind: 'int',
+    usage: `months of which the last backup is kept; initially ${DEFAULT_SETTINGS.keepMonthly}`,
+  },
   node: {
     kind: 'string',
     value: 'node id or prefix',
     usage: 'node that makes the backups, and gets a management token; initially one on the machine of a server',
   },
-  memory: { kind: 'int', usage: `memory of a run in MiB; initially ${DEFAULTS.memory}` },
+  memory: { kind: 'int', usage: `memory of a run in MiB; initially ${DEFAULT_SETTINGS.memory}` },
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof FLAGS>;
@@ -82,41 +94,24 @@ export const backupsEnable = defineCommand({
     const session = await openSession(flags, io);
     const { client } = session;
     const [earlier, stored] = [await readSettings(client), await readStoredSecrets(client)];
-    const wanted = settingsFor(flags, earlier ?? DEFAULTS);
+    const schedule = settingsFor(flags, earlier ?? DEFAULT_SETTINGS);
     const repository = await repositoryFor(url, flags, io, stored?.repository);
-    const node = await chooseNode(client, flags.node, earlier?.nodeId);
-    const settings = { ...wanted, nodeId: node.ID };
-    const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
-
-    await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`').catch((cause: unknown) => {
-      throw cause instanceof Error && statusOf(cause.cause) === 400
-        ? new Error('Upgrade the servers first. They do not know the namespace of the backups.', { cause })
-        : cause;
+    const node = await chooseNode(client, {
+      requested: flags.node === undefined ? undefined : await resolveNodeId(client, flags.node),
+      current: earlier?.nodeId,
+      hostsOf: (servers) => serversOf(servers).flatMap(({ api, bound }) => [api.host, bound?.host]),
     });
-    const program = await sendProgram(client, listJobProgram());
-    const trial = withSource(trialJob(settings, program));
-    await requireRoom(client, trial.Job);
-    // The earlier node, which may be in other hands by now, has had the token.
+    const settings = { ...schedule, nodeId: node.ID };
     const isSameNode = earlier?.nodeId === node.ID;
-    const isValid = isSameNode && stored !== undefined && (await listTokens(client)).includes(stored.token.accessor);
-    const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
-    const secrets = { repository, ca, token: isValid ? stored.token : await createToken(client) };
-    try {
-      io.writeOut(`Trying ${repository.url} from ${nodeName}\n`);
-      await tryOnNode(session, trial, secrets);
-      await storeSecrets(client, BACKUPS_JOB.id, secrets);
-    } finally {
-      await deleteTokens(session, (await readStoredSecrets(client))?.token.accessor);
-    }
 
-    await client.put('/v1/jobs', {}, withSource(backupsJob(settings, program)));
-    // A run that waits for a lost node would hold up all later ones.
-    if (!isSameNode) await stopRuns(session);
+    const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
+    await installJob(session, { settings, repository, stored, isSameNode, nodeName });
     const record = await readBackupRecord(client, REGION_RECORD);
     const dueMs = nextRunMs(settings) ?? 0;
-    await setDue(session, dueMs);
+    await setDueTime(session, dueMs);
+
     io.writeOut(`Backups are on. The next is at ${formatUpcoming(new Date(dueMs).toJSON())}.\n`);
-    if (earlier !== undefined && !isSameNode) warnTo(io)(moveWarning(session, stored?.token.accessor));
+    if (earlier !== undefined && !isSameNode) session.warn(moveWarning(session, stored?.token.accessor));
     if (isSameNode && record?.goodMs !== undefined && stored?.repository.url === repository.url) {
       io.writeOut('`steppe backups run` makes one now.\n');
       return 0;
@@ -125,6 +120,48 @@ export const backupsEnable = defineCommand({
     return runNow(session);
   },
 });
+
+interface Installation {
+  readonly settings: BackupSettings;
+  readonly repository: Repository;
+  /** The secrets that the job has used so far. */
+  readonly stored: StoredSecrets | undefined;
+  readonly isSameNode: boolean;
+  readonly nodeName: string;
+}
+
+/** Tries the repository from the chosen node. Only if that succeeds, it stores the secrets and registers the job. */
+async function installJob(
+  session: BackupsSession,
+  { settings, repository, stored, isSameNode, nodeName }: Installation,
+): Promise<void> {
+  const { client, io, caller } = session;
+  await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`').catch((cause: unknown) => {
+    throw cause instanceof Error && statusOf(cause.cause) === 400
+      ? new Error('Upgrade the servers first. They do not know the namespace of the backups.', { cause })
+      : cause;
+  });
+  const program = await sendProgram(client, listJobProgram());
+  const trial = withSource(trialJob(settings, program));
+  await requireRoom(client, trial.Job);
+
+  // A new node gets a new token, because the earlier node has had the old one, and may be in other hands by now.
+  const keepsToken =
+    isSameNode && stored !== undefined && (await listJobTokens(client)).includes(stored.token.accessor);
+  const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
+  const secrets = { repository, ca, token: keepsToken ? stored.token : await createJobToken(client) };
+  try {
+    io.writeOut(`Trying ${repository.url} from ${nodeName}\n`);
+    await tryOnNode(session, trial, secrets);
+    await storeSecrets(client, BACKUPS_JOB.id, secrets);
+  } finally {
+    await deleteJobTokens(client, [caller, (await readStoredSecrets(client))?.token.accessor]);
+  }
+
+  await client.put('/v1/jobs', {}, withSource(backupsJob(settings, program)));
+  // A run that waits for a lost node would hold up all later runs.
+  if (!isSameNode) await stopRuns(client);
+}
 
 /** Gives the job today's program, unless it has it. A run that has begun goes on. */
 export async function renewBackups(client: ApiClient, io: CliIo): Promise<void> {
@@ -151,7 +188,7 @@ function listJobProgram(): ReturnType<typeof listProgram> {
   return own.module.endsWith('.mjs') ? { ...own, entries: [...helper.entries, ...own.entries] } : own;
 }
 
-function settingsFor(flags: Flags, earlier: typeof DEFAULTS): typeof DEFAULTS {
+function settingsFor(flags: Flags, earlier: typeof DEFAULT_SETTINGS): typeof DEFAULT_SETTINGS {
   const settings = {
     at: flags.at ?? earlier.at,
     timeZone: flags['time-zone'] ?? earlier.timeZone,
@@ -162,7 +199,7 @@ function settingsFor(flags: Flags, earlier: typeof DEFAULTS): typeof DEFAULTS {
   };
   const { at, keepDaily, keepWeekly, keepMonthly, memory } = settings;
   if (nextRunMs({ at, timeZone: 'UTC' }) === undefined)
-    throw new UsageError(`-at must be a cron expression that matches a future time, such as "${DEFAULTS.at}"`);
+    throw new UsageError(`-at must be a cron expression that matches a future time, such as "${DEFAULT_SETTINGS.at}"`);
   if (nextRunMs(settings) === undefined) throw new UsageError('-time-zone must be a name such as Europe/Berlin');
   if (Math.min(keepDaily, keepWeekly, keepMonthly) < 0)
     throw new UsageError('-keep-daily, -keep-weekly and -keep-monthly cannot be negative');
@@ -205,6 +242,6 @@ async function tryOnNode(
     if (trial.failure !== undefined)
       throw new Error(`Nothing was changed. ${oneLine(trial.output.trim() || trial.failure)}`);
   } finally {
-    await client.delete('/v1/var/{path}', secretsOf(TRIAL_JOB));
+    await client.delete('/v1/var/{path}', secretsVariable(TRIAL_JOB));
   }
 }

@@ -6,7 +6,7 @@ import {
   BackupRun,
   BACKUPS_JOB,
   backupsJob,
-  DEFAULTS,
+  DEFAULT_SETTINGS,
   listRecords,
   REGION_RECORD,
   type Chunks,
@@ -53,7 +53,7 @@ async function backedUp(dueMs = Date.now() + HOUR_MS): Promise<Shop> {
   const client = clientsOf(shop)(BACKUPS_JOB.namespace);
   await ensureNamespace(client, BACKUPS_JOB.namespace, '');
   const program = { source: 'https://example.com/program.tgz', module: 'main.mjs' };
-  await client.put('/v1/jobs', {}, { Job: backupsJob({ ...DEFAULTS, nodeId: shop.node.id }, program) });
+  await client.put('/v1/jobs', {}, { Job: backupsJob({ ...DEFAULT_SETTINGS, nodeId: shop.node.id }, program) });
   const record = { goodMs: Date.now() - HOUR_MS, dueMs };
   await updateBackupRecord(client, REGION_RECORD, record);
   await updateBackupRecord(shop.api, 'shop', record);
@@ -75,7 +75,7 @@ async function runBackup(shop: Shop, changes: Partial<RunDeps> = {}): Promise<st
     passphrase: 'a long passphrase',
     jobId: (await listRecords(shop.api)).runs[0]?.ID ?? '',
     file: join(shop.directory, 'region.backup'),
-    say: (line) => lines.push(line),
+    log: (line) => lines.push(line),
     warn: () => undefined,
     signal: new AbortController().signal,
     ...changes,

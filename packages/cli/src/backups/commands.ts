@@ -16,7 +16,7 @@ export const BACKUPS_GROUP: CommandGroup = {
     {
       name: 'backups list',
       synopsis: 'list the backups in the repository',
-      load: async () => (await import('./list.js')).backupsList,
+      load: async () => (await import('./backups-list.js')).backupsList,
     },
     {
       name: 'backups run',

@@ -3,18 +3,14 @@ import { statusOf } from '@steppe/api/internal';
 import { encodeTimestamp } from '@steppe/domain/internal';
 import {
   checkRepository,
-  CLUSTER_FILE,
-  describeUnreadable,
-  parseVolumeFile,
+  describeFile,
   readStoredSecrets,
   variablesIn,
-  type BackupListing,
   type Repository,
   type StoredBackup,
 } from '@steppe/operations/backups/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { oneLine } from '@steppe/values/internal';
 import { readPassphrase } from '../backup/passphrase.js';
 import { formatAge, formatTime } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -51,33 +47,7 @@ export async function findRepository(flags: Flags, io: CliIo, connect: () => Api
   return stored.repository;
 }
 
-export function describeFile(file: string): string {
-  const name = parseVolumeFile(file);
-  if (name !== undefined) return oneLine(`the volume ${name.namespace}/${name.app}/${name.volume}`);
-  return file === CLUSTER_FILE ? 'the cluster' : oneLine(file);
-}
-
 export function describeBackup({ id, file, timeMs }: StoredBackup): string {
   const time = encodeTimestamp(timeMs);
   return `the backup ${id.slice(0, SHORT_ID)} of ${describeFile(file)}, made at ${formatTime(time)} (${formatAge(time, Date.now())})`;
-}
-
-/** @param wanted - the beginning of an ID, which may be that of another file, or `latest` for the newest of `file` */
-export function chooseBackup({ backups, unreadable }: BackupListing, wanted: string, file: string): StoredBackup {
-  const isLatest = wanted === 'latest';
-  const matches = backups.filter((each) =>
-    isLatest ? each.file === file : wanted !== '' && each.id.startsWith(wanted),
-  );
-  const newest = matches.at(-1);
-  const advice = '`steppe backups list` shows the IDs';
-  if (unreadable.length > 0 && (isLatest || newest === undefined))
-    throw new Error(
-      `${describeUnreadable(unreadable)}, so the backup that you want may be missing. Try again, or name another; ${advice}`,
-    );
-  if (newest === undefined)
-    throw new Error(`The repository has no backup ${isLatest ? `of ${describeFile(file)}` : `"${wanted}"`}; ${advice}`);
-  if (!isLatest && matches.length > 1) throw new Error(`Several backups have an ID that begins with "${wanted}"`);
-  if (matches.some(({ host }) => host !== newest.host))
-    throw new Error(`Several regions have stored ${describeFile(file)} in the repository, so name a backup; ${advice}`);
-  return newest;
 }

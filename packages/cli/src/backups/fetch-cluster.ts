@@ -1,4 +1,4 @@
-import { CLUSTER_FILE, readBackup, Restic } from '@steppe/operations/backups/internal';
+import { chooseBackup, CLUSTER_FILE, describeFile, readBackup, Restic } from '@steppe/operations/backups/internal';
 import type { Backup, INIT_FLAGS } from '@steppe/setup/internal';
 import { replaceFile } from '@steppe/runtime/internal';
 import type { FlagValues } from '@steppe/values';
@@ -10,7 +10,7 @@ import { join } from 'node:path';
 import { readPassphrase } from '../backup/passphrase.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { UsageError } from '../shared/command.js';
-import { chooseBackup, describeBackup, describeFile, repositoryAt } from './fetch-backup.js';
+import { describeBackup, repositoryAt } from './fetch-backup.js';
 
 /** A verified file of `steppe backup` on this machine. */
 export interface FetchedBackup {

@@ -5,21 +5,18 @@ import {
   Deadline,
   EXIT_CODES,
   findInstallations,
-  groups,
   judge,
   localConnection,
   NODE_SAMPLE,
   skippedChecks,
   type DoctorProgram,
-  type GroupedFinding,
-  type Report,
 } from '@steppe/operations/diagnosis/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
-import { oneLine } from '@steppe/values/internal';
 import { RECEIVER_FLAGS } from '../notifications/receiver-flags.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, findLiveConnection, UsageError, type Command } from '../shared/command.js';
 import { positiveDuration } from '../shared/duration-flag.js';
+import { reportJson, reportText } from './report-format.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -40,19 +37,6 @@ const FLAGS = {
 } as const satisfies FlagTable;
 
 const DEFAULT_ADDRESS = 'http://127.0.0.1:4646';
-
-/** The text is for reading; JSON has everything. */
-const MAX_SUBJECTS = 5;
-const MAX_OF_A_KIND = 10;
-
-const moreOf = (count: number, what: string): readonly string[] =>
-  count > MAX_OF_A_KIND ? [`${count - MAX_OF_A_KIND} more ${what} are in the output of -json.`] : [];
-
-const findingLines = ({ id, severity, subjects, cause, remedy }: GroupedFinding): readonly string[] => [
-  `[${severity}] ${id}: ${subjectText(subjects)}`,
-  `  Cause:  ${cause}`,
-  `  Remedy: ${remedy}`,
-];
 
 export const createDoctor = (program: DoctorProgram): Command =>
   defineCommand({
@@ -103,64 +87,4 @@ async function chooseConnection(
   if (isNamed || local === undefined) return given;
   const set = Object.entries(given).filter(([name, value]) => name !== 'address' && value !== '');
   return { ...given, ...local, ...Object.fromEntries(set) };
-}
-
-function subjectText(subjects: readonly string[]): string {
-  const named = subjects.slice(0, MAX_SUBJECTS).join(', ');
-  return subjects.length > MAX_SUBJECTS ? `${named} and ${subjects.length - MAX_SUBJECTS} more` : named;
-}
-
-function reportJson({ status, findings, gaps, passed, skipped, notes }: Report): string {
-  const report = {
-    Status: status,
-    Findings: findings.map(({ id, kind, severity, subjects, cause, remedy }) => ({
-      ID: id,
-      Kind: kind,
-      Severity: severity,
-      Subject: subjectText(subjects),
-      Subjects: subjects,
-      Cause: cause,
-      Remedy: remedy,
-    })),
-    NotChecked: gaps.map(({ id, subjects, reason }) => ({ ID: id, Subjects: subjects, Reason: reason })),
-    Passed: passed,
-    Skipped: skipped,
-    Notes: notes,
-  };
-  return `${JSON.stringify(report, undefined, 2)}\n`;
-}
-
-/** The first line is the summary, which monitoring systems show. */
-function reportText(report: Report): string {
-  const { findings, skipped, notes } = report;
-  const paragraphs = [
-    [summaryOf(report)],
-    ...groups(findings, ({ id, severity }) => `${id} ${severity}`).flatMap((group) => [
-      ...group.slice(0, MAX_OF_A_KIND).map(findingLines),
-      moreOf(group.length, `findings of ${group[0].id}`),
-    ]),
-    gapLines(report),
-    [...(skipped.length > 0 ? [`Skipped: ${skipped.join(', ')}`] : []), ...notes],
-  ].filter((lines) => lines.length > 0);
-  return `${paragraphs.map((lines) => lines.map(oneLine).join('\n')).join('\n\n')}\n`;
-}
-
-function gapLines({ gaps }: Report): readonly string[] {
-  if (gaps.length === 0) return [];
-  const byCause = groups(gaps, ({ reason, subjects }) => [reason, ...subjects].join('\n'));
-  const lines = byCause.slice(0, MAX_OF_A_KIND).flatMap((group) => {
-    const [{ reason, subjects }] = group;
-    return [
-      `  ${group.map(({ id }) => id).join(', ')}`,
-      `    ${subjects.length > 0 ? `For ${subjectText(subjects)}: ` : ''}${reason}`,
-    ];
-  });
-  return ['Not checked:', ...lines, ...moreOf(byCause.length, 'reasons')];
-}
-
-function summaryOf({ status, findings, gaps, passed }: Report): string {
-  const count = (wanted: string): number => findings.filter(({ severity }) => severity === wanted).length;
-  const incomplete = new Set(gaps.map(({ id }) => id)).size;
-  const ofFindings = `${count('critical')} critical, ${count('warning')} warning, ${count('info')} info`;
-  return `${status.toUpperCase()}: ${ofFindings}; checks: ${passed.length} passed, ${incomplete} incomplete`;
 }

@@ -1,6 +1,6 @@
 // `steppe doctor -watch`.
 import type { ConnectionOptions } from '@steppe/api/node';
-import { createDelivery, digest, noticeText, watchRegion } from '@steppe/operations/alerts/internal';
+import { createDelivery, digest, notificationText, watchRegion } from '@steppe/operations/alerts/internal';
 import { collectMachineFacts, type DoctorProgram, type Installation } from '@steppe/operations/diagnosis/internal';
 import { SystemClock } from '@steppe/runtime';
 import { makeDirectoryDurably, replaceFile, userDirectory } from '@steppe/runtime/internal';
@@ -43,7 +43,9 @@ export async function runWatch({ flags, io, program, installations, skip, connec
         load: async () => (existsSync(file) ? readFileSync(file, 'utf8') : undefined),
         save: (text) => replaceFile(file, text),
       },
-      send: send ?? (async (notice) => io.writeOut(`${new Date().toISOString()} ${noticeText(notice)}\n\n`)),
+      send:
+        send ??
+        (async (notification) => io.writeOut(`${new Date().toISOString()} ${notificationText(notification)}\n\n`)),
       ping,
       inspectMachine: (deadline) => collectMachineFacts(installations, caller, deadline),
       warn: (line) => io.writeError(`Warning: the watcher: ${line}\n`),

@@ -9,6 +9,7 @@ import {
   runsProgram,
 } from '@steppe/apps/internal';
 import {
+  canRunWatcher,
   formatOf,
   hostOf,
   NOTIFICATIONS,
@@ -92,12 +93,6 @@ async function chooseSettings(client: ApiClient, { flags, io }: Context): Promis
   };
 }
 
-const canWatch = ({ Status, Unheard, SchedulingEligibility, Drivers }: NodeListStub): boolean =>
-  Status === 'ready' &&
-  Unheard !== true &&
-  SchedulingEligibility === 'eligible' &&
-  Drivers['node']?.Attributes?.['driver.node.isolation']?.includes('sandbox') === true;
-
 /** The token of the watcher reads all jobs, so the machines of servers come first. A second one gets a standby. */
 async function tryNodes(trial: Trial, context: Context): Promise<Placement> {
   const { client, program, settings } = trial;
@@ -105,7 +100,7 @@ async function tryNodes(trial: Trial, context: Context): Promise<Placement> {
   const onServers = (await readInventory(context)).flatMap((each) => (each.server && each.client?.id) ?? []);
   const rank = ({ ID }: NodeListStub): number => Number(!onServers.includes(ID));
   const nodes = (await client.get('/v1/nodes'))
-    .filter((node) => canWatch(node) && (only === '' || node.ID === only))
+    .filter((node) => canRunWatcher(node) && (only === '' || node.ID === only))
     .toSorted((a, b) => rank(a) - rank(b) || a.CreateIndex - b.CreateIndex);
   const chosen: string[] = [];
   for (const node of nodes) {

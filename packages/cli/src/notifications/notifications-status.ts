@@ -2,8 +2,8 @@ import type { ApiClient } from '@steppe/api';
 import {
   criticalFirst,
   FAILURE_PATHS,
-  findingJson,
-  heldFindings,
+  alertJson,
+  notifiedAlerts,
   hostOf,
   NOT_ENABLED,
   NOTIFICATIONS,
@@ -33,7 +33,7 @@ export const notificationsStatus = defineCommand({
       return 0;
     }
     const [watcher, standby] = running.filter((each) => each.TaskStates?.[WATCHER_TASK]?.State === 'running');
-    const findings = criticalFirst(heldFindings(told));
+    const findings = criticalFirst(notifiedAlerts(told));
     const status = {
       Enabled: true,
       WebhookHost: hostOf(settings.webhook),
@@ -44,7 +44,7 @@ export const notificationsStatus = defineCommand({
       Running: watcher !== undefined,
       Node: watcher?.NodeName ?? '',
       StandbyNode: standby?.NodeName ?? '',
-      Findings: findings.map(findingJson),
+      Findings: findings.map(alertJson),
       MessageFailure: await readFailure(client, FAILURE_PATHS.send),
       PingFailure: await readFailure(client, FAILURE_PATHS.ping),
     };

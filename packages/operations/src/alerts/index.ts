@@ -2,7 +2,9 @@
  * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
-export { POLL_MS } from './advance.js';
+export { notifiedAlerts } from './alert-state.js';
+export { digest } from './alert.js';
+export { canRunWatcher, removeWatcher } from './job/manage-watcher.js';
 export { JobState } from './job/job-state.js';
 export { runWatcher } from './job/run-watcher.js';
 export { NOT_ENABLED, readWatcher } from './job/stored-watcher.js';
@@ -19,9 +21,9 @@ export {
   type Settings,
 } from './job/variables.js';
 export { placementOf, trialJob, WATCHER_POLICY, WATCHER_TASK, watcherJob, type Placement } from './job/watcher-job.js';
-export type { Notice } from './notice.js';
+export { criticalFirst, type Notification } from './notification.js';
 export { createDelivery, hostOf, type Receiver } from './receivers/delivery.js';
-export { findingJson, FORMAT_NAMES, formatOf } from './receivers/formats.js';
-export { criticalFirst, noticeText } from './receivers/notice-text.js';
-export { Watcher, watchRegion } from './watch-region.js';
-export { digest, heldFindings } from './watch-state.js';
+export { alertJson, FORMAT_NAMES, formatOf } from './receivers/formats.js';
+export { notificationText } from './receivers/notification-text.js';
+export { POLL_MS } from './timings.js';
+export { Watcher, watchRegion } from './watcher.js';

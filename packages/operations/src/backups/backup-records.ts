@@ -67,5 +67,5 @@ export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): Bac
 }
 
 /** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */
-export const carried = (problem: BackupProblem | undefined): BackupRecord =>
+export const carryOver = (problem: BackupProblem | undefined): BackupRecord =>
   problem === undefined ? {} : { failure: problem.cause, isShared: problem.isShared };

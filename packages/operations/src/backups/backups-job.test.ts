@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
-import { DEFAULTS, nextRunMs, policyOf } from './backups-job.js';
+import { DEFAULT_SETTINGS, nextRunMs, retentionFlags } from './backups-job.js';
 
 test('by default, restic keeps the last day, 7 daily, 4 weekly and 6 monthly backups', () => {
-  expect(policyOf({ ...DEFAULTS, nodeId: '' })).toEqual([
+  expect(retentionFlags({ ...DEFAULT_SETTINGS, nodeId: '' })).toEqual([
     '--keep-within=1d',
     '--keep-daily=7',
     '--keep-weekly=4',
@@ -11,7 +11,7 @@ test('by default, restic keeps the last day, 7 daily, 4 weekly and 6 monthly bac
 });
 
 test('each setting of retention reaches restic, and none of them deletes the last day', () => {
-  expect(policyOf({ ...DEFAULTS, nodeId: '', keepDaily: 0, keepWeekly: 1, keepMonthly: 2 })).toEqual([
+  expect(retentionFlags({ ...DEFAULT_SETTINGS, nodeId: '', keepDaily: 0, keepWeekly: 1, keepMonthly: 2 })).toEqual([
     '--keep-within=1d',
     '--keep-daily=0',
     '--keep-weekly=1',
@@ -20,6 +20,7 @@ test('each setting of retention reaches restic, and none of them deletes the las
 });
 
 test('the schedule follows its time zone', () => {
-  const hourOf = (timeZone: string): number => new Date(nextRunMs({ ...DEFAULTS, timeZone }) ?? 0).getUTCHours();
+  const hourOf = (timeZone: string): number =>
+    new Date(nextRunMs({ ...DEFAULT_SETTINGS, timeZone }) ?? 0).getUTCHours();
   expect([hourOf('UTC'), hourOf('Asia/Tokyo')]).toEqual([3, 18]);
 });

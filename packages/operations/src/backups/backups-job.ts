@@ -25,7 +25,14 @@ const SETTINGS = v.object({
 
 export type BackupSettings = v.InferOutput<typeof SETTINGS>;
 
-export const DEFAULTS = { at: '0 3 * * *', timeZone: 'UTC', keepDaily: 7, keepWeekly: 4, keepMonthly: 6, memory: 512 };
+export const DEFAULT_SETTINGS = {
+  at: '0 3 * * *',
+  timeZone: 'UTC',
+  keepDaily: 7,
+  keepWeekly: 4,
+  keepMonthly: 6,
+  memory: 512,
+};
 
 /** `undefined` while backups are off. */
 export async function readSettings(client: ApiClient): Promise<BackupSettings | undefined> {
@@ -37,7 +44,7 @@ export const nextRunMs = ({ at, timeZone }: Pick<BackupSettings, 'at' | 'timeZon
   nextLaunch({ enabled: true, spec: at, specs: [], specType: 'cron', prohibitOverlap: true, timeZone }, Date.now());
 
 /** The flags of `restic forget`. Without the first, a manual run would take the place of that day's earlier one. */
-export const policyOf = ({ keepDaily, keepWeekly, keepMonthly }: BackupSettings): readonly string[] => [
+export const retentionFlags = ({ keepDaily, keepWeekly, keepMonthly }: BackupSettings): readonly string[] => [
   '--keep-within=1d',
   `--keep-daily=${keepDaily}`,
   `--keep-weekly=${keepWeekly}`,

@@ -2,32 +2,39 @@
  * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
-export { carried, judgeRegion, listRecords, REGION_RECORD, type OwnedRecord } from './backup-records.js';
+export { listRecords, REGION_RECORD } from './backup-records.js';
 export {
   BACKUP_TASK,
   backupsJob,
-  DEFAULTS,
+  DEFAULT_SETTINGS,
   nextRunMs,
   readSettings,
   TRIAL_JOB,
   trialJob,
   type BackupSettings,
 } from './backups-job.js';
-export { listVolumes, type VolumeSurvey } from './covered-volumes.js';
+export { readBackupsStatus, type BackupResult, type BackupsStatus } from './backups-status.js';
+export { chooseBackup } from './choose-backup.js';
+export { chooseNode } from './choose-node.js';
 export { readBackup, type BackupSummary } from './file/verify-backup.js';
 export { writeBackup } from './file/write-backup.js';
+export { createJobToken, deleteJobTokens, listJobTokens } from './job-tokens.js';
 export { backUpApps } from './job/back-up-apps.js';
-export { BackupRun, type RunDeps } from './job/backup-run.js';
+export { BackupRun } from './job/backup-run.js';
 export { runBackupsTask } from './job/backups-task.js';
 export type { Connect } from './job/find-server.js';
+export type { RunDeps } from './job/run-deps.js';
+export { disableBackups, setDueTime, stopRuns, type OperatorSession } from './manage-backups.js';
 export {
   checkRepository,
   CLUSTER_FILE,
+  contentOf,
+  describeFile,
   parseVolumeFile,
   variablesIn,
   volumeFile,
   type Repository,
 } from './repository.js';
 export type { Chunks } from './restic-process.js';
-export { describeUnreadable, Restic, type BackupListing, type StoredBackup } from './restic.js';
-export { BACKUPS_JOB, readStoredSecrets, secretsOf, storeSecrets, type StoredSecrets } from './stored-secrets.js';
+export { describeUnreadable, Restic, type StoredBackup } from './restic.js';
+export { BACKUPS_JOB, readStoredSecrets, secretsVariable, storeSecrets, type StoredSecrets } from './stored-secrets.js';

@@ -1,4 +1,5 @@
 import type { Environment } from '@steppe/runtime/internal';
+import { oneLine } from '@steppe/values/internal';
 import { isAbsolute } from 'node:path';
 
 const REQUIRED_FOR_S3 = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] as const;
@@ -49,3 +50,14 @@ export function checkRepository({ url, credentials }: Omit<Repository, 'passphra
   const missing = REQUIRED_FOR_S3.filter((name) => !credentials[name]);
   if (missing.length > 0) throw new Error(`The repository ${url} needs credentials: set ${missing.join(' and ')}`);
 }
+
+/** Names the content of a file in a repository, such as `volume default/shop/data`. */
+export function contentOf(file: string): string {
+  const name = parseVolumeFile(file);
+  if (name !== undefined) return oneLine(`volume ${name.namespace}/${name.app}/${name.volume}`);
+  return file === CLUSTER_FILE ? 'cluster' : oneLine(file);
+}
+
+/** Like {@link contentOf}, for use within a sentence. */
+export const describeFile = (file: string): string =>
+  file === CLUSTER_FILE || parseVolumeFile(file) !== undefined ? `the ${contentOf(file)}` : contentOf(file);

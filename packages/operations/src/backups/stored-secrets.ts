@@ -15,7 +15,7 @@ export interface StoredSecrets {
 }
 
 /** The tasks of a job may read this variable without a policy. */
-export const secretsOf = (job: string): { readonly namespace: string; readonly path: string } => ({
+export const secretsVariable = (job: string): { readonly namespace: string; readonly path: string } => ({
   namespace: BACKUPS_NAMESPACE,
   path: `nomad/jobs/${job}`,
 });
@@ -25,7 +25,7 @@ export async function readStoredSecrets(
   client: ApiClient,
   job: string = BACKUPS_JOB.id,
 ): Promise<StoredSecrets | undefined> {
-  const items = (await unlessMissing(client.get('/v1/var/{path}', secretsOf(job))))?.Items;
+  const items = (await unlessMissing(client.get('/v1/var/{path}', secretsVariable(job))))?.Items;
   if (!items) return undefined;
   const { url = '', passphrase = '', accessor = '', secret = '', ca = '' } = items;
   return { repository: { url, passphrase, credentials: variablesIn(items) }, token: { accessor, secret }, ca };
@@ -34,5 +34,5 @@ export async function readStoredSecrets(
 export async function storeSecrets(client: ApiClient, job: string, secrets: StoredSecrets): Promise<void> {
   const { url, passphrase, credentials } = secrets.repository;
   const Items = { ...credentials, url, passphrase, ...secrets.token, ca: secrets.ca };
-  await client.put('/v1/var/{path}', secretsOf(job), { Items });
+  await client.put('/v1/var/{path}', secretsVariable(job), { Items });
 }

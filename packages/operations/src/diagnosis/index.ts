@@ -12,5 +12,5 @@ export { askLocalVersion, localConnection } from './facts/local-agent.js';
 export { collectMachineFacts, type DoctorProgram } from './facts/machine-facts.js';
 export { collectRegionFacts, hasLeft, NODE_SAMPLE } from './facts/region-facts.js';
 export { RegionReader } from './facts/region-reader.js';
-export { EXIT_CODES, groups, judge, type GroupedFinding, type Report } from './report.js';
+export { EXIT_CODES, judge, type GroupedFinding, type Report } from './report.js';
 export { skippedChecks } from './skipped-checks.js';

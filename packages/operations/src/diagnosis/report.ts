@@ -1,3 +1,4 @@
+import { groupBy } from '@steppe/values/internal';
 import { CHECKS } from './checks/all-checks.js';
 import { backupNotes } from './checks/backup-check.js';
 import type { Facts, Finding, Gap, Outcome, Severity } from './checks/check.js';
@@ -86,43 +87,31 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
 }
 
 function groupFindings(id: string, findings: readonly Finding[]): readonly GroupedFinding[] {
-  return groups(findings, ({ severity, cause, remedy }) => [severity, bounded(cause), remedy].join('\n')).map(
-    (group) => {
-      const [{ severity, cause, remedy, kind, values = {} }] = group;
-      const subjects = subjectsOf(group);
-      const filled = subjects.length === 1 ? filledRemedy({ remedy, values }) : remedy;
-      return { id, kind, severity, subjects, cause: bounded(cause), remedy: filled };
-    },
-  );
+  return [
+    ...groupBy(findings, ({ severity, cause, remedy }) => [severity, truncated(cause), remedy].join('\n')).values(),
+  ].map((group) => {
+    const [{ severity, cause, remedy, kind, values = {} }] = group;
+    const subjects = subjectsOf(group);
+    const filled = subjects.length === 1 ? filledRemedy({ remedy, values }) : remedy;
+    return { id, kind, severity, subjects, cause: truncated(cause), remedy: filled };
+  });
 }
 
 export const filledRemedy = ({ remedy, values = {} }: Pick<Finding, 'remedy' | 'values'>): string =>
   remedy.replace(/\b[A-Z_]{3,}\b/g, (word) => values[word] ?? word);
 
 const groupGaps = (id: string, gaps: readonly Gap[]): readonly GroupedGap[] =>
-  groups(gaps, ({ reason }) => bounded(reason)).map((group) => ({
+  [...groupBy(gaps, ({ reason }) => truncated(reason)).values()].map((group) => ({
     id,
     subjects: group.some(({ subject }) => subject === '') ? [] : subjectsOf(group),
-    reason: bounded(group[0].reason),
+    reason: truncated(group[0].reason),
   }));
 
 const subjectsOf = (group: readonly { readonly subject: string }[]): readonly string[] => [
-  ...new Set(group.map(({ subject }) => bounded(subject))),
+  ...new Set(group.map(({ subject }) => truncated(subject))),
 ];
 
-export const bounded = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);
-
-/** In the order of their first items. */
-export function groups<T>(items: readonly T[], keyOf: (item: T) => string): readonly (readonly [T, ...T[]])[] {
-  const byKey = new Map<string, [T, ...T[]]>();
-  for (const item of items) {
-    const key = keyOf(item);
-    const group = byKey.get(key);
-    if (group === undefined) byKey.set(key, [item]);
-    else group.push(item);
-  }
-  return [...byKey.values()];
-}
+export const truncated = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);
 
 function notesOf({ machine, region: { unaskedNodes } }: Facts, skipped: ReadonlySet<string>): readonly string[] {
   const noConfig =

@@ -1,14 +1,14 @@
 // The state of the watcher in a variable, which also says which allocation watches. Any other one stands by.
 import type { AllocationListStub, ApiClient, NodeListStub, Variable } from '@steppe/api';
 import { createHash } from 'node:crypto';
-import type { WatchStore } from '../watch-region.js';
+import type { StateStore } from '../watcher.js';
 import { readVariable, STATE_PATH } from './variables.js';
 
 /** A node that is lost with the leader is only unheard for five minutes, in which its allocations keep their status. */
 export const isRunning = ({ ClientStatus, NodeID }: AllocationListStub, nodes: readonly NodeListStub[]): boolean =>
   ClientStatus === 'running' && nodes.some(({ ID, Unheard }) => ID === NodeID && Unheard !== true);
 
-export class JobState implements WatchStore {
+export class JobState implements StateStore {
   readonly #client: ApiClient;
   readonly #allocationId: string;
   readonly #receiver: string;

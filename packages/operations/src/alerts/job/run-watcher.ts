@@ -5,7 +5,7 @@ import type { Clock } from '@steppe/runtime';
 import { retry, withDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { skippedChecks } from '../../diagnosis/skipped-checks.js';
-import { watchRegion } from '../watch-region.js';
+import { watchRegion } from '../watcher.js';
 import { createDelivery } from '../receivers/delivery.js';
 import { JobState } from './job-state.js';
 import { FAILURE_PATHS, readVariable, type Settings } from './variables.js';
@@ -60,7 +60,7 @@ export async function runWatcher(task: Task, settings: Settings): Promise<void> 
   await watchRegion({
     connection,
     store,
-    send: (notice, signal) => attempt(FAILURE_PATHS.send, () => send?.(notice, signal)),
+    send: (notification, signal) => attempt(FAILURE_PATHS.send, () => send?.(notification, signal)),
     ping: ping && ((signal) => attempt(FAILURE_PATHS.ping, () => ping(signal))),
     signal: stop.signal,
     clock,

@@ -14,17 +14,17 @@ import {
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { join } from 'node:path';
 import * as v from 'valibot';
-import type { BegunFinding } from '../notice.js';
+import type { FiringAlert } from '../notification.js';
 import { createDelivery } from './delivery.js';
 import { formatOf, type Format } from './formats.js';
-import type { Message } from './notice-text.js';
+import type { Message } from './notification-text.js';
 
 type Reply = readonly [status: number, headers?: OutgoingHttpHeaders, body?: string];
 
 const HOSTILE =
   '@everyone <!channel> <@U1> & *bold* ``` [bank](https://evil.example)\n[critical] nodes.down: fake\u001b\u202e';
 
-const finding = (subject: string, changes: Partial<BegunFinding> = {}): BegunFinding => ({
+const finding = (subject: string, changes: Partial<FiringAlert> = {}): FiringAlert => ({
   check: 'jobs.failing',
   severity: 'warning',
   subject,
@@ -32,14 +32,14 @@ const finding = (subject: string, changes: Partial<BegunFinding> = {}): BegunFin
   remedy: 'Run `steppe job status`.',
   ...changes,
 });
-const notice = (began: readonly BegunFinding[], ended: readonly BegunFinding[] = []): Message => ({
+const notification = (began: readonly FiringAlert[], ended: readonly FiringAlert[] = []): Message => ({
   region: 'north',
   began,
   ended,
 });
-const many = (count: number, text: string): readonly BegunFinding[] =>
+const many = (count: number, text: string): readonly FiringAlert[] =>
   Array.from({ length: count }, (_, at) => finding(`job ${at}${text}`, { cause: `why${text}`, remedy: `how${text}` }));
-const ONE = notice([finding('job shop in default', { severity: 'critical' })], [finding('job blog in default')]);
+const ONE = notification([finding('job shop in default', { severity: 'critical' })], [finding('job blog in default')]);
 const ONE_TEXT = `[critical] jobs.failing: job shop in default
 Cause: Its task exits with 1
 Remedy: Run \`steppe job status\`.
@@ -47,7 +47,7 @@ Remedy: Run \`steppe job status\`.
 [ended] jobs.failing: job blog in default`;
 /** These grow by escaping, or in UTF-8. */
 const FLOODS = ['', '&'.repeat(5_000), '😀'.repeat(5_000), '\0'.repeat(99)].flatMap((text) =>
-  [1, 100, 1_000].map((count) => notice(many(count, text), many(count, text))),
+  [1, 100, 1_000].map((count) => notification(many(count, text), many(count, text))),
 );
 
 const send = (webhook: string, format: Format, message: Message): Promise<void> | undefined =>
@@ -116,7 +116,7 @@ describe.each(['slack', 'discord'] as const)('a mock of %s', (format) => {
 
   test('shows text from jobs as text', async () => {
     await send(address, format, {
-      ...notice([finding(HOSTILE, { cause: HOSTILE, remedy: HOSTILE })]),
+      ...notification([finding(HOSTILE, { cause: HOSTILE, remedy: HOSTILE })]),
       region: HOSTILE,
     });
     expect(shown.split('\n').map((line) => line.slice(0, 6))).toEqual(['[warni', 'Cause:', 'Remedy']);
@@ -126,14 +126,14 @@ describe.each(['slack', 'discord'] as const)('a mock of %s', (format) => {
   test('gives every cause before any remedy, and the remedies of critical findings first', async () => {
     const long = { remedy: 'how '.repeat(110) };
     const critical = finding('last', { severity: 'critical', remedy: `urgent ${long.remedy}` });
-    await send(address, format, notice([...many(11, '').map((each) => ({ ...each, ...long })), critical]));
+    await send(address, format, notification([...many(11, '').map((each) => ({ ...each, ...long })), critical]));
     expect(shown.match(/^Cause: /gm)).toHaveLength(12);
     expect(shown).toMatch(/^\[critical].*\n.*\nRemedy: urgent[^]*steppe doctor has all/);
   });
 
   test('keeps the first findings of a flood, and puts the critical ones on top', async () => {
     const flood = many(1_000, '').map((each) => ({ ...each, severity: 'critical' as const }));
-    await send(address, format, notice([finding('job of another team'), ...flood]));
+    await send(address, format, notification([finding('job of another team'), ...flood]));
     expect(shown).toMatch(/^\[critical]/);
     expect(shown).toContain('job of another team');
   });
@@ -236,7 +236,7 @@ skipUnless(
   });
 
   test('takes floods and text from jobs as plain messages', async () => {
-    for (const message of [...FLOODS, { ...notice([finding(HOSTILE)]), region: `😀${HOSTILE}` }]) {
+    for (const message of [...FLOODS, { ...notification([finding(HOSTILE)]), region: `😀${HOSTILE}` }]) {
       await send(`http://${host}/open`, 'ntfy', message);
       expect(await lastOf('open')).toMatchObject({ message: expect.stringMatching(/^\[warning]/) });
     }

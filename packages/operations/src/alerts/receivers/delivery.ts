@@ -5,7 +5,7 @@ import { withDeadline } from '@steppe/runtime/internal';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { STATUS_CODES, type IncomingHttpHeaders } from 'node:http';
 import { FORMATS, formatOf, type Format, type Payload } from './formats.js';
-import type { Message } from './notice-text.js';
+import type { Message } from './notification-text.js';
 
 /** An address is `undefined` or empty if there is none. */
 export interface Receiver {

@@ -1,6 +1,6 @@
 // The request that each kind of receiver expects.
-import type { BegunFinding, EndedFinding } from '../notice.js';
-import { bodyOf, clip, criticalFirst, isCritical, takeFitting, titleOf, type Message } from './notice-text.js';
+import { criticalFirst, isCritical, type AlertSummary, type FiringAlert } from '../notification.js';
+import { bodyOf, clip, takeFitting, titleOf, type Message } from './notification-text.js';
 
 export const FORMAT_NAMES = ['slack', 'discord', 'ntfy', 'json'] as const;
 export type Format = (typeof FORMAT_NAMES)[number];
@@ -67,13 +67,13 @@ const ntfy = (message: Message): Payload => ({
 });
 
 /** Named as in the output of `doctor -json`. */
-export const findingJson = ({
+export const alertJson = ({
   check,
   severity,
   subject,
   cause,
   remedy,
-}: EndedFinding & Partial<BegunFinding>): object => ({
+}: AlertSummary & Partial<FiringAlert>): object => ({
   ID: check,
   Severity: severity,
   Subject: clip(subject, MAX_JSON_FIELD),
@@ -83,7 +83,7 @@ export const findingJson = ({
 
 function json(message: Message): Payload {
   const [Began = [], Ended = []] = [message.began, message.ended].map((all) =>
-    criticalFirst(takeFitting(all, (each) => JSON.stringify(findingJson(each)), MAX_JSON_BYTES)).map(findingJson),
+    criticalFirst(takeFitting(all, (each) => JSON.stringify(alertJson(each)), MAX_JSON_BYTES)).map(alertJson),
   );
   return asJson({
     Title: titleOf(message),

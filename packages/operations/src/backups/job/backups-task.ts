@@ -13,13 +13,13 @@ interface BackupsTask {
   /** The name of the job, which for a periodic launch is that of its parent. */
   readonly job: string | undefined;
   readonly environment: Environment;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
   readonly warn: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
 /** Makes one backup, or only tries the repository in the trial job. @returns whether it has succeeded */
-export async function runBackupsTask({ job, environment, say, warn, signal }: BackupsTask): Promise<boolean> {
+export async function runBackupsTask({ job, environment, log, warn, signal }: BackupsTask): Promise<boolean> {
   const { NOMAD_UNIX_ADDR: address, NOMAD_JOB_ID: jobId = '', NOMAD_TASK_DIR: directory = '' } = environment;
   const secrets = await readStoredSecrets(createClient({ address }), job);
   if (secrets === undefined) throw new Error('Its secrets are missing. Repeat `steppe backups enable REPOSITORY`.');
@@ -39,7 +39,7 @@ export async function runBackupsTask({ job, environment, say, warn, signal }: Ba
       passphrase: repository.passphrase,
       jobId,
       file,
-      say,
+      log,
       warn,
       signal,
     }).run();

@@ -20,7 +20,7 @@ async function react(wanted: 'shared' | 'exclusive', locks: readonly object[]): 
     return Promise.resolve(verb === 'list' ? [...locks.keys()].join('\n') : JSON.stringify(locks[Number(rest[1])]));
   };
   const interrupted = { fromMs: minutesAgo(10), untilMs: minutesAgo(2), host: 'lost' };
-  return awaitLocks({ run }, wanted, { interrupted, signal: waiting.signal, say: () => waiting.abort() }).then(
+  return awaitLocks({ run }, wanted, { interrupted, signal: waiting.signal, log: () => waiting.abort() }).then(
     () => reaction,
     () => (reaction === 'nothing' ? 'wait' : reaction),
   );

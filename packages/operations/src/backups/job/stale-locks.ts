@@ -19,7 +19,7 @@ export interface LockContext {
   /** The time between the start of a run that has not ended well and the start of this one, and the host of that run. */
   readonly interrupted: { readonly fromMs: number; readonly untilMs: number; readonly host: string };
   readonly signal: AbortSignal;
-  readonly say: (text: string) => void;
+  readonly log: (text: string) => void;
 }
 
 export async function listLocks(restic: Pick<Restic, 'run'>): Promise<readonly Lock[]> {
@@ -33,7 +33,7 @@ export async function listLocks(restic: Pick<Restic, 'run'>): Promise<readonly L
 export function awaitLocks(
   restic: Pick<Restic, 'run'>,
   wanted: 'shared' | 'exclusive',
-  { interrupted, signal, say }: LockContext,
+  { interrupted, signal, log }: LockContext,
 ): Promise<void> {
   const isStale = ({ time }: Lock): boolean => Date.now() - Date.parse(time) > STALE_MS;
   const isOwn = (lock: Lock): boolean =>
@@ -54,7 +54,7 @@ export function awaitLocks(
     if (live === undefined)
       return void (await restic.run(['unlock', ...(locks.every(isStale) ? [] : ['--remove-all'])]));
     const message = `restic on ${oneLine(live.hostname)} has locked the repository`;
-    if (holder !== live.hostname) say(`Waiting, because ${message}.`);
+    if (holder !== live.hostname) log(`Waiting, because ${message}.`);
     holder = live.hostname;
     throw new Error(message);
   });

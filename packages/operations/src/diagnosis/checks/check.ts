@@ -35,6 +35,9 @@ export interface Gap {
 
 export type Outcome = Finding | Gap;
 
+/** An outcome together with the ID of its check. */
+export type Checked<T extends Outcome> = T & { readonly check: string };
+
 /** A pure function of the facts. It has passed if it returns nothing. */
 export interface Check {
   /** Stable, because people skip checks and route alerts by it. */

@@ -1,11 +1,17 @@
 import { encodeTimestamp } from '@steppe/domain/internal';
-import { describeUnreadable, parseVolumeFile, Restic, type StoredBackup } from '@steppe/operations/backups/internal';
+import {
+  contentOf,
+  describeUnreadable,
+  parseVolumeFile,
+  Restic,
+  type StoredBackup,
+} from '@steppe/operations/backups/internal';
 import { formatBytes, oneLine } from '@steppe/values/internal';
 import { formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
 import { formatted, OUTPUT_FLAGS } from '../shared/output-formats.js';
-import { describeFile, findRepository, REPOSITORY_FLAGS, SHORT_ID } from './fetch-backup.js';
+import { findRepository, REPOSITORY_FLAGS, SHORT_ID } from './fetch-backup.js';
 
 export const backupsList = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS, ...REPOSITORY_FLAGS },
@@ -34,7 +40,7 @@ const tableOf = (all: readonly StoredBackup[]): string =>
     all.map(({ id, file, host, timeMs, bytes }) => [
       id.slice(0, SHORT_ID),
       formatTime(encodeTimestamp(timeMs)),
-      describeFile(file).replace(/^the /, ''),
+      contentOf(file),
       formatBytes(bytes),
       oneLine(host.slice(0, SHORT_ID)),
     ]),

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { connectionOptions } from '@steppe/api/node/internal';
 import { updateBackupRecord } from '@steppe/apps/internal';
-import { POLL_MS, Watcher, type Notice } from '@steppe/operations/alerts/internal';
+import { POLL_MS, Watcher, type Notification } from '@steppe/operations/alerts/internal';
 import { skippedChecks } from '@steppe/operations/diagnosis/internal';
 import { SimClock } from '@steppe/testing';
 import { broken, CRON, denied, Shop } from '../testing/shop.js';
@@ -15,7 +15,7 @@ const DOCTOR = `
   namespace "*" { capabilities = ["list-jobs", "read-job"] }`;
 
 class Watch {
-  readonly notices: Notice[] = [];
+  readonly notifications: Notification[] = [];
   readonly paths: string[] = [];
   readonly #clock = new SimClock();
   #watcher!: Watcher;
@@ -39,7 +39,7 @@ class Watch {
       'node_id' in query ? { body: diagnostics } : undefined;
     shop.intercept['*'] = ({ path }) => void watch.paths.push(path);
     watch.restart();
-    expect(await watch.look(1)).toEqual([]);
+    expect(await watch.poll(1)).toEqual([]);
     return watch;
   }
 
@@ -51,9 +51,9 @@ class Watch {
     this.#watcher = new Watcher({
       connection: connectionOptions({ address: this.shop.address, token: this.#token }, {}),
       store: { load: async () => this.stored, save: async (text) => void (this.stored = text) },
-      send: async (notice) => {
+      send: async (notification) => {
         if (this.isDown) throw new Error('down');
-        this.notices.push(notice);
+        this.notifications.push(notification);
       },
       ping: async () => void (this.pings += 1),
       warn: () => undefined,
@@ -65,15 +65,15 @@ class Watch {
     });
   }
 
-  /** By default for 100 seconds. @returns a line for each notice */
-  async look(times = 5): Promise<readonly string[]> {
-    const from = this.notices.length;
+  /** Polls for 100 seconds by default, and returns one line for each notification. */
+  async poll(times = 5): Promise<readonly string[]> {
+    const from = this.notifications.length;
     for (let n = 0; n < times; n += 1) {
       this.#nowMs += POLL_MS;
       await this.#watcher.poll();
     }
-    expect(JSON.stringify([this.notices, this.stored])).not.toContain(CANARY);
-    return this.notices
+    expect(JSON.stringify([this.notifications, this.stored])).not.toContain(CANARY);
+    return this.notifications
       .slice(from)
       .map(({ began, ended }) =>
         [
@@ -84,7 +84,7 @@ class Watch {
   }
 }
 
-test('a failed cron run is told once, also between two looks, after a restart and to a receiver that was down', async () => {
+test('a failed cron run is reported once, also between two polls, after a restart and to a receiver that was down', async () => {
   const shop = await Shop.deployed(CRON);
   const watch = await Watch.start(shop);
   const launch = async (fate: 'failed' | 'complete'): Promise<string> => {
@@ -93,37 +93,37 @@ test('a failed cron run is told once, also between two looks, after a restart an
   };
   await launch('failed');
   await launch('complete');
-  const told = [expect.stringMatching(/^job shop\/cron-sums in default: Last run: Task "app"[^|]*$/)];
-  expect(await watch.look()).toEqual(told);
-  expect(await watch.look(1)).toEqual(['ended job shop/cron-sums in default']);
+  const reported = [expect.stringMatching(/^job shop\/cron-sums in default: Last run: Task "app"[^|]*$/)];
+  expect(await watch.poll()).toEqual(reported);
+  expect(await watch.poll(1)).toEqual(['ended job shop/cron-sums in default']);
 
   await launch('failed');
   watch.isDown = true;
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
   watch.isDown = false;
-  expect(await watch.look(1)).toEqual(told);
+  expect(await watch.poll(1)).toEqual(reported);
   watch.restart();
   for (const id of shop.jobIds().filter((each) => each.startsWith('shop/cron-sums/'))) await shop.purge(id);
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
   await launch('complete');
-  expect(await watch.look()).toEqual(['ended job shop/cron-sums in default']);
+  expect(await watch.poll()).toEqual(['ended job shop/cron-sums in default']);
 });
 
-test('a slow deployment is not told, and a reverted one once, until a release succeeds', async () => {
+test('a slow deployment is not reported, and a reverted one once, until a release succeeds', async () => {
   const shop = await Shop.deployed();
   const watch = await Watch.start(shop);
   shop.node.rollout = 'starting';
   await shop.write({ 'server.js': '1' }).succeed('deploy -detach');
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
   shop.node.rollout = 'failing';
   await shop.write({ 'server.js': '2' }).succeed('deploy -detach');
-  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop in default: [^|]*was reverted[^|]*$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^job shop in default: [^|]*was reverted[^|]*$/)]);
   await shop.api.put('/v1/system/gc', {});
   await shop.server.settle();
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
   shop.node.rollout = 'healthy';
   await shop.write({ 'server.js': '3' }).succeed('deploy');
-  expect(await watch.look()).toEqual(['ended job shop in default']);
+  expect(await watch.poll()).toEqual(['ended job shop in default']);
 });
 
 test('a failed pre-deploy step is one finding', async () => {
@@ -131,32 +131,32 @@ test('a failed pre-deploy step is one finding', async () => {
   const watch = await Watch.start(shop);
   shop.node.batch = 'failed';
   await shop.write({ 'server.js': '1' }).run('deploy');
-  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop\/\S+ in default: [^|]*$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^job shop\/\S+ in default: [^|]*$/)]);
 });
 
-test('a lost node is one notice with the app that lacks its volume, and its full disk does not end meanwhile', async () => {
+test('a lost node is one notification with the app that lacks its volume, and its full disk does not end meanwhile', async () => {
   const shop = await Shop.deployed({ volumes: { data: '/data' } });
   const watch = await Watch.start(shop);
   watch.disks.push({ Path: '/data', SizeBytes: 1e9, AvailableBytes: 5e7 });
-  expect(await watch.look()).toEqual([expect.stringMatching(/^node .*file system of \/data/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^node .*file system of \/data/)]);
   await shop.node.setStatus('down');
   await shop.server.settle();
-  expect(await watch.look()).toEqual([
+  expect(await watch.poll()).toEqual([
     expect.stringMatching(/^node .*It is down.* \| job shop in default: .*its data[^|]*$/),
   ]);
   watch.disks.length = 0;
   await shop.node.register();
   await shop.server.settle();
-  expect(await watch.look()).toEqual([expect.stringMatching(/^(ended [^|]*\|? ?){3}$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^(ended [^|]*\|? ?){3}$/)]);
 });
 
-test('a missed backup is told until the next one is good', async () => {
+test('a missed backup is reported until the next one is good', async () => {
   const shop = await Shop.deployed();
   const watch = await Watch.start(shop);
   await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() - 3_600_000 });
-  expect(await watch.look()).toEqual([expect.stringMatching(/^[^|]* is missing$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^[^|]* is missing$/)]);
   await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() + 3_600_000 });
-  expect(await watch.look()).toEqual([expect.stringMatching(/^ended [^|]*$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^ended [^|]*$/)]);
 });
 
 test('the remedy for a failed cron run launches another', async () => {
@@ -166,11 +166,11 @@ test('the remedy for a failed cron run launches another', async () => {
   expect((await shop.run('doctor')).out).toContain('`steppe job periodic force -namespace=default shop/cron-sums`');
 });
 
-test('a paused cron task is told, which only the health of its app finds', async () => {
+test('a paused cron task is reported, which only the health of its app finds', async () => {
   const shop = await Shop.deployed(CRON);
   const watch = await Watch.start(shop);
   await shop.succeed('job stop -yes -detach shop/cron-sums');
-  expect(await watch.look()).toEqual([expect.stringMatching(/^job shop\/cron-sums in default: [^|]*is paused[^|]*$/)]);
+  expect(await watch.poll()).toEqual([expect.stringMatching(/^job shop\/cron-sums in default: [^|]*is paused[^|]*$/)]);
 });
 
 test.each([
@@ -182,37 +182,37 @@ test.each([
   expect(await shop.run(`doctor ${flags}`)).toMatchObject({ code: 3, error: expect.stringContaining(error) });
 });
 
-test('a drain and the restart of its machine are not told', async () => {
+test('a drain and the restart of its machine are not reported', async () => {
   const shop = await Shop.deployed({ volumes: { data: '/data' } });
   const watch = await Watch.start(shop);
   await shop.succeed(`node drain -enable -yes -force -detach ${shop.node.id}`);
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
   await shop.node.setStatus('down');
   await shop.server.settle();
-  expect(await watch.look()).toEqual([]);
+  expect(await watch.poll()).toEqual([]);
 });
 
 test.each([
   ['GET /v1/agent/health', broken],
   ['GET /v1/jobs/health', denied],
-])('if %s fails for long, that is told, no ping is sent, and nothing ends', async (route, reply) => {
+])('if %s fails for long, that is reported, no ping is sent, and nothing ends', async (route, reply) => {
   const shop = await Shop.deployed(CRON);
   const watch = await Watch.start(shop);
   shop.node.batch = 'failed';
   await shop.launch();
-  expect(await watch.look()).toHaveLength(1);
+  expect(await watch.poll()).toHaveLength(1);
   expect(watch.pings).toBe(2);
   shop.intercept[route] = reply;
-  expect(await watch.look()).toEqual([]);
-  expect(await watch.look(6)).toEqual([expect.stringMatching(/^the region: Its watcher[^|]*$/)]);
+  expect(await watch.poll()).toEqual([]);
+  expect(await watch.poll(6)).toEqual([expect.stringMatching(/^the region: Its watcher[^|]*$/)]);
   expect(watch.pings).toBe(2);
   Reflect.deleteProperty(shop.intercept, route);
-  expect(await watch.look()).toEqual(['ended the region']);
+  expect(await watch.poll()).toEqual(['ended the region']);
 });
 
-test('only the first look reads the jobs of apps', async () => {
+test('only the first poll reads the jobs of apps', async () => {
   const watch = await Watch.start(await Shop.deployed());
   expect(watch.paths.splice(0)).toContain('/v1/job/shop');
-  await watch.look(1);
+  await watch.poll(1);
   expect(watch.paths).not.toContain('/v1/job/shop');
 });

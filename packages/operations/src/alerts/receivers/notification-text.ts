@@ -1,8 +1,8 @@
-// Puts a notice into the room that a receiver has.
+// Puts a notification into the room that a receiver has.
 import { oneLine } from '@steppe/values/internal';
-import type { BegunFinding, EndedFinding, Notice } from '../notice.js';
+import { criticalFirst, isCritical, type AlertSummary, type FiringAlert, type Notification } from '../notification.js';
 
-export interface Message extends Notice {
+export interface Message extends Notification {
   /** The node that sends it, if it is a test. */
   readonly testOf?: string;
 }
@@ -21,11 +21,6 @@ const RESERVED_BYTES = 120;
 /** Strict parsers of JSON refuse half of a surrogate pair. */
 export const clip = (text: string, length: number): string =>
   (text.length > length ? `${text.slice(0, length)}…` : text).replaceAll(/\p{Surrogate}/gu, '');
-
-export const isCritical = ({ severity }: EndedFinding): boolean => severity === 'critical';
-
-export const criticalFirst = <T extends EndedFinding>(findings: readonly T[]): readonly T[] =>
-  findings.toSorted((a, b) => Number(isCritical(b)) - Number(isCritical(a)));
 
 /** The first items whose texts fit together, each with a separator of up to two bytes. */
 export function takeFitting<T>(items: readonly T[], textOf: (item: T) => string, room: number): readonly T[] {
@@ -48,12 +43,12 @@ export function titleOf({ region, began, ended, testOf }: Message): string {
 export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: TextRules): string {
   const field = (text: string, length: number): string => escape(clip(oneLine(text), length));
   if (testOf !== undefined) return `The node ${field(testOf, MAX_SUBJECT)} can deliver notifications to this address.`;
-  const nameOf = ({ check, subject }: EndedFinding): string => `${check}: ${field(subject, MAX_SUBJECT)}`;
-  const endLine = (finding: EndedFinding): string => `[ended] ${nameOf(finding)}`;
-  const line = (finding: BegunFinding): string => `[${finding.severity}] ${nameOf(finding)}`;
-  const withCause = (finding: BegunFinding): string =>
+  const nameOf = ({ check, subject }: AlertSummary): string => `${check}: ${field(subject, MAX_SUBJECT)}`;
+  const endLine = (finding: AlertSummary): string => `[ended] ${nameOf(finding)}`;
+  const line = (finding: FiringAlert): string => `[${finding.severity}] ${nameOf(finding)}`;
+  const withCause = (finding: FiringAlert): string =>
     `${line(finding)}\nCause: ${field(finding.cause, MAX_SENTENCE)}\n`;
-  const remedyOf = ({ remedy }: BegunFinding): string => `Remedy: ${field(remedy, MAX_SENTENCE)}\n`;
+  const remedyOf = ({ remedy }: FiringAlert): string => `Remedy: ${field(remedy, MAX_SENTENCE)}\n`;
 
   const whole = maxBytes - RESERVED_BYTES;
   const ends = takeFitting(ended, endLine, began.length === 0 ? whole : whole / 5).map(endLine);
@@ -79,5 +74,5 @@ export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: 
 }
 
 /** For a terminal or a log. */
-export const noticeText = (notice: Notice): string =>
-  `${titleOf(notice)}\n${bodyOf(notice, { maxBytes: Infinity, escape: (text) => text })}`;
+export const notificationText = (notification: Notification): string =>
+  `${titleOf(notification)}\n${bodyOf(notification, { maxBytes: Infinity, escape: (text) => text })}`;

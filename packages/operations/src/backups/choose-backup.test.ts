@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { chooseBackup } from './fetch-backup.js';
+import { chooseBackup } from './choose-backup.js';
 
 const backups = [
   { id: 'aa11', file: 'a', host: 'one' },

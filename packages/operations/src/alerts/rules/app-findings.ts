@@ -3,9 +3,9 @@ import type { App } from '@steppe/api';
 import { judgeApp } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { cronId } from '@steppe/domain/apps/internal';
-import type { Finding } from '../diagnosis/checks/check.js';
-import { jobSubject } from '../diagnosis/checks/job-checks.js';
-import { knownParts } from './safe-reason.js';
+import type { Finding } from '../../diagnosis/checks/check.js';
+import { jobSubject } from '../../diagnosis/checks/job-checks.js';
+import { knownParts } from '../safe-reason.js';
 
 /** A release that was reverted stands until the next one, and must not hide a later fault of its job. */
 export const RELEASE = 'release';
