@@ -1,5 +1,5 @@
 // Fills namespaces up to their shares of the ingress. Each has only three tasks, because every service of a group is an instance.
-import { DEFAULT_SHARE } from '@steppe/ingress/internal';
+import { DEFAULT_QUOTA } from '@steppe/ingress/internal';
 import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually } from '@steppe/testing';
 
@@ -13,14 +13,14 @@ interface Share {
 
 const APPS = 2;
 /** Each has a router with a domain, and a middleware. */
-const SERVICES = Math.floor((DEFAULT_SHARE.routes - APPS) / 3);
-const DOMAINS_OF_APP = Math.floor((DEFAULT_SHARE.domains - SERVICES) / APPS);
+const SERVICES = Math.floor((DEFAULT_QUOTA.routes - APPS) / 3);
+const DOMAINS_OF_APP = Math.floor((DEFAULT_QUOTA.domains - SERVICES) / APPS);
 /** What a service takes without its headers, and what both apps take for each domain. */
 const SERVICE_BYTES = 420;
 const DOMAIN_BYTES = 36;
 const HEADER_BYTES = 200;
 const HEADERS = Math.floor(
-  ((1_024 * DEFAULT_SHARE.tagsKib - DOMAIN_BYTES * DEFAULT_SHARE.domains) / SERVICES - SERVICE_BYTES) / HEADER_BYTES,
+  ((1_024 * DEFAULT_QUOTA.tagsKib - DOMAIN_BYTES * DEFAULT_QUOTA.domains) / SERVICES - SERVICE_BYTES) / HEADER_BYTES,
 );
 
 const times = <T>(length: number, make: (at: number) => T): T[] => Array.from({ length }, (_, at) => make(at));

@@ -9,7 +9,7 @@ import { hasFaultyHelper, withHelper } from '../earlier/helper-version.js';
 import { encodeSpec } from '../earlier/stored-spec.js';
 import { appError } from '../errors.js';
 import type { AppEvent, Session } from '../events.js';
-import { judgeRoute, judgeTakeover } from '../ingress/domain-check.js';
+import { routeWarnings, takeoverWarnings } from '../ingress/domain-check.js';
 import { cronJobsOf, NO_HELPER, type BatchJob } from '../jobs/batch-jobs.js';
 import { withSource } from '../jobs/job-source.js';
 import { kindOf } from '../plan/describe-changes.js';
@@ -103,8 +103,8 @@ export async function checkPlan(
   // The job is planned on the servers, because they refuse a domain that belongs to another app.
   if (domains.some((domain) => app.spec?.domains.includes(domain) !== true)) await planJob(client, action.job);
   if (action.build !== undefined || !isDeepStrictEqual(domains, app.spec?.domains))
-    (await judgeRoute(client, { ...app, domains, sticky: settings.sticky })).forEach(warn);
-  (await judgeTakeover(client, app, action.spec)).forEach(warn);
+    (await routeWarnings(client, { ...app, domains, sticky: settings.sticky })).forEach(warn);
+  (await takeoverWarnings(client, app, action.spec)).forEach(warn);
 }
 
 const requireRoomFor = (client: ApiClient, { caller }: AppState, job: JobInput): Promise<void> =>

@@ -1,11 +1,11 @@
 import { expect, test } from '@jest/globals';
-import { judgeRoute } from './domain-check.js';
+import { routeWarnings } from './domain-check.js';
 
 const domains = ['shop.example.com'];
 
 async function check(replies: Record<string, unknown>) {
   const client = { get: async (path: string) => replies[path] } as never;
-  return (await judgeRoute(client, { namespace: 'default', name: 'shop', domains })).join();
+  return (await routeWarnings(client, { namespace: 'default', name: 'shop', domains })).join();
 }
 
 test.each([

@@ -8,13 +8,13 @@ import { rightsOf } from '../record/job-rights.js';
 import { readIngress } from './ingress-status.js';
 
 /** Warnings if nothing will serve the domains of an app. */
-export async function judgeRoute(client: ApiClient, route: Route): Promise<readonly string[]> {
+export async function routeWarnings(client: ApiClient, route: Route): Promise<readonly string[]> {
   if (route.domains.length === 0) return route.sticky === true ? ['"sticky" has no effect without a domain'] : [];
   return ingressWarnings(await readIngress(client, { namespace: route.namespace }), route);
 }
 
 /** Names the values that an app lacks, although the app whose domain it takes over has them. The token may not see that app. */
-export async function judgeTakeover(
+export async function takeoverWarnings(
   client: ApiClient,
   app: AppState,
   { domains, runtime }: AppSpec,

@@ -74,7 +74,7 @@ export async function renewIngress(session: IngressSession): Promise<void> {
   session.report({ type: 'progress', message: '==> Renewing the ingress, which restarts it' });
   await enableIngress(
     { ...session, namespace },
-    { settings: {}, terms: {}, updatesTraefik: hasUnsafeImage(settings), findNode: async (id) => id },
+    { settings: {}, policy: {}, updatesTraefik: hasUnsafeImage(settings), findNode: async (id) => id },
   );
 }
 

@@ -13,8 +13,8 @@ import { ingressJob, type IngressPlacement } from './ingress-job.js';
 import type { IngressRequest } from './ingress-request.js';
 import type { IngressSession } from './ingress-session.js';
 
-const LEAST_MEMORY = 256;
-const MAX_MEMORY_SHARE = 0.4;
+const MIN_FITTED_MEMORY = 256;
+const MAX_MEMORY_FRACTION = 0.4;
 
 const isUsable = ({ Status, SchedulingEligibility }: Pick<Node, 'Status' | 'SchedulingEligibility'>): boolean =>
   Status === 'ready' && SchedulingEligibility === 'eligible';
@@ -78,7 +78,7 @@ export async function awaitStopped(session: IngressSession, nodeId: string): Pro
 }
 
 export const defaultMemory = ({ NodeResources }: Node): number =>
-  Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_SHARE));
+  Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_FRACTION));
 
 /** Halves the memory while the node lacks it. */
 export async function fitMemory(
@@ -86,7 +86,7 @@ export async function fitMemory(
   settings: NewSettings,
   placement: IngressPlacement,
 ): Promise<IngressPlacement> {
-  if (placement.memory <= LEAST_MEMORY) return placement;
+  if (placement.memory <= MIN_FITTED_MEMORY) return placement;
   const { FailedTGAllocs, Annotations } = await planJob(client, ingressJob(settings, placement).Job);
   const isShort = Object.values(FailedTGAllocs ?? {}).some(
     (each) => each?.DimensionExhausted?.['memory'] !== undefined,
@@ -94,6 +94,6 @@ export async function fitMemory(
   if (!isShort && (Annotations?.PreemptedAllocs ?? []).length === 0) return placement;
   return fitMemory(client, settings, {
     ...placement,
-    memory: Math.max(LEAST_MEMORY, Math.floor(placement.memory / 2)),
+    memory: Math.max(MIN_FITTED_MEMORY, Math.floor(placement.memory / 2)),
   });
 }

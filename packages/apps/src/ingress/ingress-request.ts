@@ -4,7 +4,7 @@ import { certificatesIn } from '@steppe/certificates/internal';
 import { goQuote } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isIP } from 'node:net';
-import { TRUSTS, type NamespaceTerms } from '#ingress';
+import { TRUSTS, type PolicyOverrides } from '#ingress';
 import { DEFAULT_MEMORY, DEFAULT_READ_TIMEOUT, type IngressSettings } from '#ingress-job';
 import { appError } from '../errors.js';
 import type { PemFile } from './own-certificates.js';
@@ -13,7 +13,7 @@ import { DEFAULT_IMAGE } from './traefik-release.js';
 
 export const INGRESS_DEFAULTS = { image: DEFAULT_IMAGE, memory: DEFAULT_MEMORY, readTimeout: DEFAULT_READ_TIMEOUT };
 const MIN_MEMORY = 128;
-const SHARE_FLAGS = [
+const QUOTA_FLAGS = [
   ['max-routes', 'routes'],
   ['max-tags-kib', 'tagsKib'],
   ['max-domains', 'domains'],
@@ -28,7 +28,7 @@ export interface IngressRequest {
   > &
     Readonly<Partial<Record<'email' | 'server', string | undefined>>>;
   /** Those of the namespace. */
-  readonly terms: Omit<NamespaceTerms[number], 'namespace'>;
+  readonly policy: Omit<PolicyOverrides[number], 'namespace'>;
   /** That of the ACME server; one without a name removes it. */
   readonly ca?: PemFile | undefined;
   readonly image?: string | undefined;
@@ -44,7 +44,7 @@ const invalid = (message: string): Error => appError('APP_SETTING_INVALID', mess
 
 /** @throws APP_SETTING_INVALID, or APP_REFUSED for a file without a certificate */
 export function checkRequest(request: IngressRequest): void {
-  const { image, program, ca, settings, terms } = request;
+  const { image, program, ca, settings, policy } = request;
   const { email = '', server = '', memory = MIN_MEMORY, trustedProxies = [] } = settings;
   if (image !== undefined && program !== undefined) throw invalid('-image cannot be used with -program');
   const empty = (['image', 'program', 'node'] as const).find((key) => request[key] === '');
@@ -58,9 +58,9 @@ export function checkRequest(request: IngressRequest): void {
     throw invalid(`-trusted-proxies takes IP addresses, and ranges such as 10.0.0.0/8, got ${goQuote(range)}`);
   if (ca?.name && certificatesIn(ca.text).length === 0)
     throw appError('APP_REFUSED', `${ca.name} has no certificate in PEM format.`);
-  for (const [flag, key] of SHARE_FLAGS)
-    if ((terms[key] ?? 1) < 1) throw invalid(`-${flag} must be at least 1, got ${terms[key]}`);
-  const unknown = terms.trust?.find((each) => !TRUSTS.some((known) => known === each));
+  for (const [flag, key] of QUOTA_FLAGS)
+    if ((policy[key] ?? 1) < 1) throw invalid(`-${flag} must be at least 1, got ${policy[key]}`);
+  const unknown = policy.trust?.find((each) => !TRUSTS.some((known) => known === each));
   if (unknown !== undefined) throw invalid(`-trust takes ${TRUSTS.join(', ')}, or only none, got ${goQuote(unknown)}`);
 }
 
@@ -94,7 +94,7 @@ export function settingsFor(
     ...(request.ca !== undefined && { ca: certificatesIn(request.ca.text).join('') }),
     ...programOf(request, earlier, node),
     namespaces: [...others, namespace].toSorted(),
-    terms: withTerms(kept, namespace, withoutUndefined(request.terms)),
+    terms: withOverrides(kept, namespace, withoutUndefined(request.policy)),
   };
 }
 
@@ -125,7 +125,11 @@ function programOf(
 }
 
 /** The settings stay as they are if nothing changes. */
-function withTerms(all: NamespaceTerms | undefined, namespace: string, changes: object): NamespaceTerms | undefined {
+function withOverrides(
+  all: PolicyOverrides | undefined,
+  namespace: string,
+  changes: object,
+): PolicyOverrides | undefined {
   if (Object.keys(changes).length === 0) return all;
   const own = { namespace, ...all?.find((each) => each.namespace === namespace), ...changes };
   return [...(all ?? []).filter((each) => each.namespace !== namespace), own];

@@ -2,7 +2,7 @@ import type { ApiClient, Job } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { isDeepStrictEqual } from 'node:util';
-import { termsOf } from '#ingress';
+import { namespacePolicyOf } from '#ingress';
 import { INGRESS, ingressSettingsOf, servedBy, type NewSettings } from '#ingress-job';
 import { registerJob, requireRoom } from '../apply/register-job.js';
 import { applyJobPolicy, unlessWithoutAcl } from '../built-in/built-in-job.js';
@@ -44,7 +44,7 @@ async function isSafeToRevert(
       servedBy(job).every((name) => namespaces.includes(name)) &&
       (old?.grants ?? []).every((grant) => grants.some((each) => isDeepStrictEqual(each, grant))) &&
       (old?.terms ?? []).every(({ namespace, trust = [] }) =>
-        trust.every((each) => termsOf(terms, namespace).trust.includes(each)),
+        trust.every((each) => namespacePolicyOf(terms, namespace).trust.includes(each)),
       ) &&
       !job?.TaskGroups?.[0]?.Update?.Canary
     );

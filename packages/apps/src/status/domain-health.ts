@@ -10,7 +10,7 @@ import {
   isOrderWaiting,
   ORDER_IS_WAITING,
 } from '../ingress/presented-certificate.js';
-import { leavesOutDomains, shareWarnings } from '../ingress/share-problems.js';
+import { leavesOutDomains, quotaWarnings } from '../ingress/quota-problems.js';
 import type { AppHealth } from './app-health.js';
 
 export interface DomainFinding {
@@ -35,7 +35,7 @@ export async function checkDomains(
   );
   return [
     ...ingressWarnings(ingress, route).map((text) => ({ text, health: 'degraded' as const })),
-    ...shareWarnings(ingress, namespace, name).map((text) => ({
+    ...quotaWarnings(ingress, namespace, name).map((text) => ({
       text,
       ...(isOverQuota && { health: 'degraded' as const }),
     })),

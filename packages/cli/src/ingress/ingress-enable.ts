@@ -1,4 +1,4 @@
-import { DEFAULT_SHARE, enableIngress, INGRESS_DEFAULTS, TRUSTS } from '@steppe/apps/internal';
+import { DEFAULT_QUOTA, enableIngress, INGRESS_DEFAULTS, TRUSTS } from '@steppe/apps/internal';
 import type { FlagTable } from '@steppe/values';
 import { resolveNodeId } from '../node/node-lookup.js';
 import { defineCommand } from '../shared/command.js';
@@ -57,12 +57,12 @@ const FLAGS = {
     usage:
       'log the requests of the apps in all namespaces, for `app logs -requests` and `app status`; -request-log=false turns that off; initially off',
   },
-  'max-routes': { kind: 'int', usage: `routes that this namespace may have; initially ${DEFAULT_SHARE.routes}` },
-  'max-tags-kib': { kind: 'int', usage: `size of all its tags in KiB; initially ${DEFAULT_SHARE.tagsKib}` },
-  'max-domains': { kind: 'int', usage: `domains that it may have; initially ${DEFAULT_SHARE.domains}` },
+  'max-routes': { kind: 'int', usage: `routes that this namespace may have; initially ${DEFAULT_QUOTA.routes}` },
+  'max-tags-kib': { kind: 'int', usage: `size of all its tags in KiB; initially ${DEFAULT_QUOTA.tagsKib}` },
+  'max-domains': { kind: 'int', usage: `domains that it may have; initially ${DEFAULT_QUOTA.domains}` },
   'max-orders': {
     kind: 'int',
-    usage: `orders of new certificates that it may place in an hour; initially ${DEFAULT_SHARE.orders}`,
+    usage: `orders of new certificates that it may place in an hour; initially ${DEFAULT_QUOTA.orders}`,
   },
   trust: {
     kind: 'strings',
@@ -93,7 +93,7 @@ export const ingressEnable = defineCommand({
         memory,
         requestLog: flags['request-log'],
       },
-      terms: {
+      policy: {
         routes: flags['max-routes'],
         tagsKib: flags['max-tags-kib'],
         domains: flags['max-domains'],

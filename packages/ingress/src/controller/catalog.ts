@@ -10,7 +10,7 @@ import { costBudgetOf } from '../tags/load.js';
 import { assignHosts, type Holder } from './host-holders.js';
 import { routersOfNamespace } from './namespace-routes.js';
 import { BANDS, guardOf, httpsMarkOf, tagsOfRouters, type RankedRouter } from './ranked-routers.js';
-import { termsIn, type RouteTable } from './route-table.js';
+import { policyIn, type RouteTable } from './route-table.js';
 import { sourceOfApp, sourcesOfService, type Server, type Source } from './sources.js';
 
 export interface Entry {
@@ -67,7 +67,7 @@ export function catalogOf(
   );
   const routers = [...sources].flatMap(([namespace, own]) => {
     const rights = rightsOf(namespace);
-    const terms = termsIn(table, namespace);
+    const terms = policyIn(table, namespace);
     const tagged = own.flatMap((source) => source.routers);
     const certified = tagged
       .flatMap((router) => router.certified)
@@ -78,7 +78,7 @@ export function catalogOf(
     const isOwn = (name: string): boolean => rights.domains.has(name) || named.has(name);
     return routersOfNamespace(own, {
       namespace,
-      isBounded: !isTrusted({ trust: terms.Trust }),
+      isUntrusted: !isTrusted({ trust: terms.Trust }),
       budget: costBudgetOf(terms.Routes ?? 0),
       rights,
       graph,
@@ -91,8 +91,8 @@ export function catalogOf(
   for (const id of used) for (const each of graph.get(id)?.uses ?? []) used.add(each.id);
   const sticky = new Set(all.flatMap(({ app, appService }) => (app?.isSticky === true ? (appService?.id ?? []) : [])));
   const middlewares = [...used].flatMap((id) => graph.get(id) ?? []).filter(({ kind }) => kind === 'middlewares');
-  const tagsOfMiddlewares = (isBounded: boolean): readonly (readonly string[])[] =>
-    middlewares.filter((each) => each.isBounded === isBounded).map(({ id, fields }) => tagsOf(id, fields));
+  const tagsOfMiddlewares = (isUntrusted: boolean): readonly (readonly string[])[] =>
+    middlewares.filter((each) => each.isUntrusted === isUntrusted).map(({ id, fields }) => tagsOf(id, fields));
   return {
     entries: [
       entryOf([...READY, RETRY]),
@@ -111,7 +111,7 @@ function readSources(table: RouteTable, warn: (problem: string) => void): Readon
   const services = groupBy(table.Services, ({ Namespace }) => Namespace);
   return new Map(
     Array.from(new Set([...apps.keys(), ...services.keys()]), (namespace) => {
-      const context = { trust: termsIn(table, namespace).Trust, warn };
+      const context = { trust: policyIn(table, namespace).Trust, warn };
       const own = apps.get(namespace) ?? [];
       try {
         const others = (services.get(namespace) ?? []).flatMap((service) => sourcesOfService(service, context));

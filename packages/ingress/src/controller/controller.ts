@@ -14,7 +14,7 @@ import { HOLDERS, type Holder } from './host-holders.js';
 import { Issuer } from './issuer.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
 import type { RequestLog } from './request-log.js';
-import { ROUTE_TABLE, termsIn, withRechecked, type RouteTable } from './route-table.js';
+import { ROUTE_TABLE, policyIn, withRechecked, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
 import { STICKY_PAUSE_MS, StickyWatch } from './sticky-watch.js';
 
@@ -203,13 +203,13 @@ export class Controller {
       proxyConfig(table, { certificates, defaultCertificate, issuerPort: this.#issuerPort, localRanges }),
     );
     const withHosts = [...hostsByNamespace].filter(([, { length }]) => length > 0);
-    const spares = new Map(withHosts.map(([name]) => [name, termsIn(table, name).Domains]));
+    const spares = new Map(withHosts.map(([name]) => [name, policyIn(table, name).Domains]));
     this.#usage = { presented: certificates, hosts, spares };
     const dueOf = dueTimes(this.#store.all, preference.authority);
     const served = [...(table.Namespaces ?? []).map(({ Name }) => Name), ...hostsByNamespace.keys()];
     this.#issuer.want(
       withHosts.flatMap(([namespace, ofNamespace]) => ofNamespace.map((host) => ({ host, namespace, ...dueOf(host) }))),
-      new Map(served.map((name) => [name, termsIn(table, name).Orders])),
+      new Map(served.map((name) => [name, policyIn(table, name).Orders])),
     );
   }
 

@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { join } from 'node:path';
-import { Issuer, type Wish } from './issuer.js';
+import { Issuer, type ScheduledNeed } from './issuer.js';
 import { createKeyPair } from './test-key-pair.js';
 
 const SHARES = new Map([
   ['a', 20],
   ['b', 20],
 ]);
-const wishOf = (host: string, changes: Partial<Wish> = {}): Wish => ({
+const wishOf = (host: string, changes: Partial<ScheduledNeed> = {}): ScheduledNeed => ({
   host,
   namespace: host.slice(-1),
   dueMs: 0,

@@ -14,7 +14,7 @@ const LOOKUPS = 20;
 const REMINDER_MS = 600_000;
 
 /** A host of a namespace, and the time from which it needs a certificate. */
-export type Wish = Need & { readonly dueMs: number };
+export type ScheduledNeed = Need & { readonly dueMs: number };
 
 interface IssuerOptions {
   /** The URL of the ACME directory; empty for Let's Encrypt. */
@@ -40,7 +40,7 @@ export class Issuer {
   readonly #deps: IssuerDeps;
   readonly #schedule: OrderSchedule;
   readonly #duties: Readonly<Record<'order' | 'lookUp', Duty>>;
-  #wishes: readonly Wish[] = [];
+  #wishes: readonly ScheduledNeed[] = [];
   #shares: Shares = new Map();
   #waiting: ReadonlySet<string> = new Set();
   /** The times before which hosts are not renewed, because a backdated certificate can be due on arrival. */
@@ -70,7 +70,7 @@ export class Issuer {
   }
 
   /** A busy region calls this often, so only a new host begins a round. */
-  want(wishes: readonly Wish[], shares: Shares): void {
+  want(wishes: readonly ScheduledNeed[], shares: Shares): void {
     const known = new Set(this.#wishes.map(({ host }) => host));
     this.#wishes = wishes;
     this.#shares = shares;

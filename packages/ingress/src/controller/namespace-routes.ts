@@ -11,7 +11,7 @@ import type { Source } from './sources.js';
 
 interface RouteContext {
   readonly namespace: string;
-  readonly isBounded: boolean;
+  readonly isUntrusted: boolean;
   readonly budget: number;
   readonly rights: Rights;
   readonly graph: DefinitionGraph;
@@ -24,7 +24,7 @@ interface RouteContext {
 }
 
 export function routersOfNamespace(sources: readonly Source[], context: RouteContext): readonly RankedRouter[] {
-  const routers = new NamespaceRouters(context.rights, context.isBounded ? context.budget : Infinity);
+  const routers = new NamespaceRouters(context.rights, context.isUntrusted ? context.budget : Infinity);
   const addresses = sources.flatMap((source) => addApp(source, routers, context));
   const all = sources.flatMap((source) => source.routers.map((router) => ({ source, router })));
   for (const same of groupBy(all, ({ router }) => router.id).values()) {
@@ -83,7 +83,7 @@ function addRouter(
     else if (band === undefined) warn(`${label} gets no connections for ${host}, because an HTTP router serves it`);
     if (band === BANDS.later) warn(`another namespace has served ${host} first, so its rules come first`);
   }
-  const { refusal, mayRestrict, load } = graph.judgeRouter(router, context);
+  const { refusal, mayRestrict, load } = graph.verdictOfRouter(router, context);
   if (refusal !== undefined) warn(`${label} passes on no request, because ${refusal}`);
   const services = uses.filter(({ id }) => id.includes('.services.'));
   const isServed = services.every(({ id }) => countServers(id) > 0);
@@ -108,6 +108,6 @@ function addRouter(
 
 /** With HTTP/2, a browser sends the requests for all names of a certificate over one connection, which a TCP router would get. */
 const withoutSharedConnections = (router: Router, hosts: readonly string[], context: RouteContext): Router =>
-  context.isBounded && router.fields['tls.passthrough'] === 'false' && hosts.some(context.sharesCertificate)
+  context.isUntrusted && router.fields['tls.passthrough'] === 'false' && hosts.some(context.sharesCertificate)
     ? { ...router, fields: { ...router.fields, 'tls.options': 'http1@file' } }
     : router;

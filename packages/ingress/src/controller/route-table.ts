@@ -1,7 +1,7 @@
 import { isHealthyService } from '@steppe/domain/internal';
 import * as v from 'valibot';
 import { shortDigest } from '../certificate-paths.js';
-import { DEFAULT_SHARE } from '../quota/namespace-policy.js';
+import { DEFAULT_QUOTA } from '../quota/namespace-policy.js';
 
 const INSTANCE = v.object({
   Address: v.string(),
@@ -37,11 +37,11 @@ export type RouteTable = v.InferOutput<typeof ROUTE_TABLE>;
 export type Service = v.InferOutput<typeof SERVICE>;
 export type Instance = v.InferOutput<typeof INSTANCE>;
 
-export const termsIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferOutput<typeof TERMS> =>
+export const policyIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferOutput<typeof TERMS> =>
   Namespaces.find((each) => each.Name === Name) ?? {
     Name,
-    Domains: DEFAULT_SHARE.domains,
-    Orders: DEFAULT_SHARE.orders,
+    Domains: DEFAULT_QUOTA.domains,
+    Orders: DEFAULT_QUOTA.orders,
     Trust: [],
   };
 

@@ -3,31 +3,31 @@
  * @packageDocumentation
  */
 export {
-  DEFAULT_SHARE,
+  DEFAULT_QUOTA,
   INGRESS_META,
-  NAMESPACE_TERMS,
-  termsOf,
+  POLICY_OVERRIDES,
+  namespacePolicyOf,
   TRUSTS,
   type NamespacePolicy,
-  type NamespaceTerms,
+  type PolicyOverrides,
 } from '../quota/namespace-policy.js';
 export { isSticky, routeTags, withoutRouteTags, type Route } from '../tags/app-tags.js';
 export { certificatePath, ISSUED_PREFIX, OWN_PREFIX } from '../certificate-paths.js';
 export {
-  appPart,
-  combineUse,
+  appItem,
+  combineUsage,
   definitionInTag,
   describeExcess,
-  domainPart,
+  domainItem,
   hostsInRule,
-  instancePart,
+  instanceItem,
   isWithin,
-  limitOfShare,
-  NO_USE,
+  usageLimitOf,
+  NO_USAGE,
   routedAppTags,
-  sumOfUse,
-  UseTally,
-  type IngressUse,
-  type RoutedPart,
+  sumUsage,
+  UsageCounter,
+  type QuotaUsage,
+  type QuotaItem,
 } from '../quota/usage.js';
 export { ingressTagProblems } from '../tags/job-problems.js';

@@ -2,7 +2,7 @@ import type { Job } from '@steppe/api';
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import * as v from 'valibot';
-import { INGRESS_META, NAMESPACE_TERMS } from '../quota/namespace-policy.js';
+import { INGRESS_META, POLICY_OVERRIDES } from '../quota/namespace-policy.js';
 
 /** The name of its job, namespace, service and policy. With a namespace of its own, those who deploy cannot reach its keys. */
 export const INGRESS = INGRESS_JOB.id;
@@ -35,7 +35,7 @@ const SETTINGS = v.object({
   /** In MiB, if the user has chosen it. */
   memory: v.optional(v.number()),
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() }))),
-  terms: v.optional(NAMESPACE_TERMS),
+  terms: v.optional(POLICY_OVERRIDES),
   /** Its upload. Earlier releases have also stored an ingress without one, which the next change gives one. */
   controller: v.optional(
     v.object({

@@ -4,8 +4,8 @@ import * as v from 'valibot';
 export const INGRESS_META = 'steppe_ingress';
 
 /** How much of the ingress a namespace may use, unless the operator sets another share. */
-export const DEFAULT_SHARE = { routes: 1_000, tagsKib: 1_024, domains: 1_500, orders: 20 } as const;
-export type IngressShare = Readonly<Record<keyof typeof DEFAULT_SHARE, number>>;
+export const DEFAULT_QUOTA = { routes: 1_000, tagsKib: 1_024, domains: 1_500, orders: 20 } as const;
+export type IngressQuota = Readonly<Record<keyof typeof DEFAULT_QUOTA, number>>;
 
 /** What the operator can trust the tags of a namespace with, beyond the options that are harmless. */
 export const TRUSTS = ['forwardauth', 'all'] as const;
@@ -13,7 +13,7 @@ export const TRUSTS = ['forwardauth', 'all'] as const;
 const AMOUNT = v.optional(v.pipe(v.number(), v.integer(), v.minValue(1)));
 
 /** What the operator has set for namespaces, in the settings of the ingress. */
-export const NAMESPACE_TERMS = v.array(
+export const POLICY_OVERRIDES = v.array(
   v.object({
     namespace: v.string(),
     routes: AMOUNT,
@@ -23,18 +23,18 @@ export const NAMESPACE_TERMS = v.array(
     trust: v.optional(v.array(v.string())),
   }),
 );
-export type NamespaceTerms = v.InferOutput<typeof NAMESPACE_TERMS>;
+export type PolicyOverrides = v.InferOutput<typeof POLICY_OVERRIDES>;
 
 /** The quota of a namespace, and what its tags are trusted with. */
-export type NamespacePolicy = IngressShare & { readonly trust: readonly string[] };
+export type NamespacePolicy = IngressQuota & { readonly trust: readonly string[] };
 
-export function termsOf(all: NamespaceTerms, namespace: string): NamespacePolicy {
+export function namespacePolicyOf(all: PolicyOverrides, namespace: string): NamespacePolicy {
   const own = all.find((each) => each.namespace === namespace);
   return {
-    routes: own?.routes ?? DEFAULT_SHARE.routes,
-    tagsKib: own?.tagsKib ?? DEFAULT_SHARE.tagsKib,
-    domains: own?.domains ?? DEFAULT_SHARE.domains,
-    orders: own?.orders ?? DEFAULT_SHARE.orders,
+    routes: own?.routes ?? DEFAULT_QUOTA.routes,
+    tagsKib: own?.tagsKib ?? DEFAULT_QUOTA.tagsKib,
+    domains: own?.domains ?? DEFAULT_QUOTA.domains,
+    orders: own?.orders ?? DEFAULT_QUOTA.orders,
     trust: own?.trust ?? [],
   };
 }

@@ -1,17 +1,17 @@
 // What apps and instances take of the share of their namespace.
 import { isRouteTag } from '@steppe/domain/internal';
-import type { IngressShare } from './namespace-policy.js';
+import type { IngressQuota } from './namespace-policy.js';
 
-export type IngressUse = Readonly<Record<'routes' | 'bytes' | 'domains', number>>;
+export type QuotaUsage = Readonly<Record<'routes' | 'bytes' | 'domains', number>>;
 
 /** Something in the table of routes. Within a job, each route and each host counts once. */
-export interface RoutedPart {
+export interface QuotaItem {
   readonly routes: readonly string[];
   readonly hosts: readonly string[];
   readonly bytes: number;
 }
 
-export const NO_USE: IngressUse = { routes: 0, bytes: 0, domains: 0 };
+export const NO_USAGE: QuotaUsage = { routes: 0, bytes: 0, domains: 0 };
 
 /** The fields of an instance or an app, with an IP address. */
 const ENTRY_BYTES = 192;
@@ -22,22 +22,22 @@ const MAX_DOMAIN_TAGS = 32;
 
 const DEFINITION = /^traefik\.((?:http|tcp)\.(?:routers|middlewares|services)\.[^.=]+)\.([^=]+)=/i;
 
-export const combineUse = (a: IngressUse, b: IngressUse, combine: (a: number, b: number) => number): IngressUse => ({
+export const combineUsage = (a: QuotaUsage, b: QuotaUsage, combine: (a: number, b: number) => number): QuotaUsage => ({
   routes: combine(a.routes, b.routes),
   bytes: combine(a.bytes, b.bytes),
   domains: combine(a.domains, b.domains),
 });
 
-export const sumOfUse = (all: readonly IngressUse[]): IngressUse =>
-  all.reduce((sum, each) => combineUse(sum, each, (a, b) => a + b), NO_USE);
+export const sumUsage = (all: readonly QuotaUsage[]): QuotaUsage =>
+  all.reduce((sum, each) => combineUsage(sum, each, (a, b) => a + b), NO_USAGE);
 
-export const limitOfShare = ({ routes, tagsKib, domains }: IngressShare): IngressUse => ({
+export const usageLimitOf = ({ routes, tagsKib, domains }: IngressQuota): QuotaUsage => ({
   routes,
   bytes: 1_024 * tagsKib,
   domains,
 });
 
-export const isWithin = (use: IngressUse, limit: IngressUse): boolean =>
+export const isWithin = (use: QuotaUsage, limit: QuotaUsage): boolean =>
   use.routes <= limit.routes && use.bytes <= limit.bytes && use.domains <= limit.domains;
 
 const SHARES = [
@@ -53,8 +53,8 @@ const SHARES = [
 export function describeExcess(
   namespace: string,
   verb: string,
-  use: IngressUse,
-  limit: IngressUse,
+  use: QuotaUsage,
+  limit: QuotaUsage,
 ): string | undefined {
   const exceeded = SHARES.filter(({ key }) => use[key] > limit[key]).map((each) => ({
     ...each,
@@ -92,9 +92,9 @@ export function routedAppTags(tags: readonly string[]): readonly string[] {
 
 const sizeOf = (value: unknown): number => Buffer.byteLength(JSON.stringify(value));
 
-export const appPart = (name: string): RoutedPart => ({ routes: [name], hosts: [], bytes: ENTRY_BYTES + sizeOf(name) });
+export const appItem = (name: string): QuotaItem => ({ routes: [name], hosts: [], bytes: ENTRY_BYTES + sizeOf(name) });
 
-export const domainPart = (domain: string): RoutedPart => ({
+export const domainItem = (domain: string): QuotaItem => ({
   routes: [],
   hosts: [domain],
   bytes: domain.length + 3,
@@ -110,7 +110,7 @@ interface Instance {
   readonly isApp?: boolean;
 }
 
-export function instancePart({ name, tags: given, address = '', ports = 0, isApp = false }: Instance): RoutedPart {
+export function instanceItem({ name, tags: given, address = '', ports = 0, isApp = false }: Instance): QuotaItem {
   const tags = isApp ? routedAppTags(given) : given;
   const definitions = tags.flatMap((tag) => (isApp && isRouteTag(tag) ? [] : (definitionInTag(tag) ?? [])));
   const hosts = definitions.flatMap(({ field, value }) =>
@@ -125,21 +125,21 @@ export function instancePart({ name, tags: given, address = '', ports = 0, isApp
 }
 
 /** Adds up the parts of one job. */
-export class UseTally {
+export class UsageCounter {
   readonly #routes = new Set<string>();
   readonly #hosts = new Set<string>();
   #bytes = 0;
 
-  constructor(parts: readonly RoutedPart[] = []) {
+  constructor(parts: readonly QuotaItem[] = []) {
     for (const part of parts) this.add(part);
   }
 
-  get use(): IngressUse {
+  get use(): QuotaUsage {
     return { routes: this.#routes.size, bytes: this.#bytes, domains: this.#hosts.size };
   }
 
   /** @returns whether the part was added, which it is unless the use would then exceed the limit */
-  add({ routes, hosts, bytes }: RoutedPart, limit?: IngressUse): boolean {
+  add({ routes, hosts, bytes }: QuotaItem, limit?: QuotaUsage): boolean {
     const fits =
       limit === undefined ||
       (this.#bytes + bytes <= limit.bytes &&

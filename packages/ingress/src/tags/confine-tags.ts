@@ -200,7 +200,7 @@ function readRouter(block: Block, scope: TagScope, context: RouterContext): Rout
 
   const text = get('rule') ?? (protocol === 'http' ? `Host(\`${host}\`)` : '');
   const syntax = get('rulesyntax') === 'v2' ? 'v2' : 'v3';
-  const { problem, ...parsed } = parseRule(text, { protocol, syntax, isBounded: !isTrusted(scope) });
+  const { problem, ...parsed } = parseRule(text, { protocol, syntax, isUntrusted: !isTrusted(scope) });
   const mentioned = hostsInTags([`traefik.rule=${text}`]);
   const rule =
     problem !== undefined && parsed.hosts === 'any' && mentioned.length > 0 ? { ...parsed, hosts: mentioned } : parsed;

@@ -12,7 +12,7 @@ interface Verdict {
   readonly refusal: string | undefined;
 }
 
-type User = Pick<Definition, 'namespace' | 'uses' | 'load' | 'isBounded' | 'mayRestrict' | 'isPrivate' | 'refusal'>;
+type User = Pick<Definition, 'namespace' | 'uses' | 'load' | 'isUntrusted' | 'mayRestrict' | 'isPrivate' | 'refusal'>;
 const HARMLESS: Verdict = { load: NO_LOAD, mayRestrict: false, isPrivate: false, refusal: undefined };
 const refused = (refusal: string): Verdict => ({ ...HARMLESS, mayRestrict: true, refusal });
 
@@ -51,12 +51,12 @@ export class DefinitionGraph {
     return { ...refused(`${label} does not exist`), mayRestrict: !id.includes('.services.') };
   }
 
-  judgeRouter(
+  verdictOfRouter(
     { uses, mayRestrict, refusal }: Router,
-    { namespace, isBounded }: Pick<Definition, 'namespace' | 'isBounded'>,
+    { namespace, isUntrusted }: Pick<Definition, 'namespace' | 'isUntrusted'>,
   ): Verdict {
     return this.#judge(
-      { namespace, uses, load: NO_LOAD, isBounded, mayRestrict, isPrivate: false, refusal },
+      { namespace, uses, load: NO_LOAD, isUntrusted, mayRestrict, isPrivate: false, refusal },
       undefined,
     );
   }
@@ -69,14 +69,14 @@ export class DefinitionGraph {
     for (const reference of user.uses) {
       const used = this.verdictOf(reference);
       const isForeign = (this.#definitions.get(reference.id)?.namespace ?? user.namespace) !== user.namespace;
-      if (used.isPrivate && isForeign && user.isBounded)
+      if (used.isPrivate && isForeign && user.isUntrusted)
         refusal ??= own(`${reference.label} sets request headers, which only its own namespace may see`);
       refusal ??= used.refusal;
       mayRestrict ||= used.mayRestrict;
       isPrivate ||= used.isPrivate;
       load = addLoads(load, used.load);
     }
-    refusal ??= user.isBounded ? own(excessOf(load)) : undefined;
+    refusal ??= user.isUntrusted ? own(excessOf(load)) : undefined;
     return { load, mayRestrict, isPrivate, refusal };
   }
 }

@@ -52,7 +52,7 @@ export interface Definition extends Reference {
   readonly fields: ReadonlyMap<string, string>;
   readonly uses: readonly Reference[];
   readonly load: Load;
-  readonly isBounded: boolean;
+  readonly isUntrusted: boolean;
   readonly mayRestrict: boolean;
   /** Whether it sets headers that would show its secrets to the instances of another namespace. */
   readonly isPrivate: boolean;
@@ -101,7 +101,7 @@ export function readReferences(
 /** @param note - takes what is changed or ignored without further consequences */
 export function readDefinition(block: Block, scope: TagScope, note: (text: string) => void): Definition {
   const { protocol, kind, tags } = block;
-  const isBounded = !isTrusted(scope);
+  const isUntrusted = !isTrusted(scope);
   const fields = new Map<string, string>();
   let uses: readonly Reference[] = [];
   let refusal: string | undefined;
@@ -112,7 +112,7 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
     let objection = references?.objection;
     // Some keys make Traefik panic, and stop reading any change.
     if (!/^[^.[\]]+(?:\[\d+\])?(?:\.[^.[\]]+(?:\[\d+\])?)*$/.test(field)) objection = { reason: 'is malformed' };
-    else if (isBounded)
+    else if (isUntrusted)
       objection ??= check === undefined ? { reason: `is unknown, or ${needsTrust('all')}` } : check(value);
     if (lower === 'forwardauth.address') {
       const [, app, namespace] = PRIVATE_ADDRESS.exec(value.toLowerCase()) ?? [];
@@ -131,9 +131,9 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
   const has = (prefix: string): boolean => given.some((field) => field.startsWith(prefix));
   // The check would have got this status only after a redirect, which it may not follow.
   const followsRedirects = !/^(?:0|f|false)$/i.test(tags.get('loadbalancer.healthcheck.followredirects')?.value ?? '');
-  if (isBounded && followsRedirects && fields.get('loadbalancer.healthcheck.status')?.startsWith('2') === true)
+  if (isUntrusted && followsRedirects && fields.get('loadbalancer.healthcheck.status')?.startsWith('2') === true)
     fields.delete('loadbalancer.healthcheck.status');
-  if (isBounded && protocol === 'http')
+  if (isUntrusted && protocol === 'http')
     for (const [parent, field, value] of SAFE_DEFAULTS)
       if (has(parent) && !fields.has(parent + field)) fields.set(parent + field, value);
   if (has('basicauth') && !tags.get('basicauth.users')?.value.includes(':') && !tags.get('basicauth.usersfile')?.value)
@@ -153,7 +153,7 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
     fields,
     uses,
     load: isMiddleware && refusal === undefined ? loadOfMiddleware(fields) : NO_LOAD,
-    isBounded,
+    isUntrusted,
     mayRestrict: isMiddleware && given.some((field) => !NEVER_RESTRICTS.test(field)),
     isPrivate: [...tags].some(
       ([field, { value }]) => value !== '' && /^headers\.customrequestheaders\.(?!x-forwarded-)/.test(field),
@@ -164,11 +164,11 @@ export function readDefinition(block: Block, scope: TagScope, note: (text: strin
 
 /** The fields of a service for one instance; `undefined` if it leads to a port that is not the instance's own. */
 export function fieldsAtInstance(
-  { fields, isBounded, label }: Definition,
+  { fields, isUntrusted, label }: Definition,
   owns: (port: number | undefined) => boolean,
   note: (text: string) => void,
 ): ReadonlyMap<string, string> | undefined {
-  if (!isBounded) return fields;
+  if (!isUntrusted) return fields;
   const portOf = (name: string): number | undefined =>
     fields.has(`loadbalancer.${name}.port`) ? Number(fields.get(`loadbalancer.${name}.port`)) : undefined;
   if (!owns(portOf('server'))) {

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
 import { inLinearTime } from '@steppe/testing';
-import { termsOf } from '../quota/namespace-policy.js';
+import { namespacePolicyOf } from '../quota/namespace-policy.js';
 import { confineTags } from './confine-tags.js';
 import { ingressTagProblems } from './job-problems.js';
 import { measureRegexp, replacementGrowth } from './regexp-size.js';
@@ -12,7 +12,7 @@ function problemsOf(tags: readonly string[], { trust = [] as string[], isApp = f
   const Services = [{ Name: 'web', Provider: 'nomad', PortLabel: 'http', Tags: tagsOf(tags), ...service }];
   const Networks = [{ ReservedPorts: [{ Label: 'admin', Value: 9000 }] }];
   const job = JOB_WIRE.decode({ ID: 'web', Namespace: 'a', TaskGroups: [{ Name: 'g', Networks, Services }] }, 'Job');
-  return ingressTagProblems(job, termsOf([{ namespace: 'a', trust }], 'a'), isApp).join('\n');
+  return ingressTagProblems(job, namespacePolicyOf([{ namespace: 'a', trust }], 'a'), isApp).join('\n');
 }
 const used = (...fields: readonly string[]) => [
   'http.routers.r.rule=Host(`a.test`)',

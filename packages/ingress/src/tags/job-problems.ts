@@ -75,7 +75,7 @@ export function ingressTagProblems(
         else if (definition.kind === 'services') fieldsAtInstance(definition, owns, report);
       }
       for (const router of routers) {
-        const { refusal, load } = graph.judgeRouter(router, { namespace, isBounded: !isTrusted(scope) });
+        const { refusal, load } = graph.verdictOfRouter(router, { namespace, isUntrusted: !isTrusted(scope) });
         if (refusal !== undefined) report(`${router.label} passes on no request, because ${refusal}`);
         else budget -= router.rule.cost + load.cost;
         if (budget < 0) report(`some routers pass on no request, because ${OVER_BUDGET}`);

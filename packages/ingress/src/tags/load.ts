@@ -1,5 +1,5 @@
 // Traefik builds a middleware anew for each use, so a few tags can make it build millions, or repeat a request for ever.
-import { DEFAULT_SHARE } from '../quota/namespace-policy.js';
+import { DEFAULT_QUOTA } from '../quota/namespace-policy.js';
 import { itemsOf } from './options.js';
 import { MAX_REGEXP_SIZE, measureRegexp, replacementGrowth, sizeCostOf } from './regexp-size.js';
 
@@ -31,7 +31,7 @@ const BUFFER_ATTEMPTS = 10;
 const ESCAPE_GROWTH = 3;
 
 /** Enough for a rule and three middlewares on each route of a share. */
-export const costBudgetOf = (routes: number): number => 200 * Math.max(routes, DEFAULT_SHARE.routes);
+export const costBudgetOf = (routes: number): number => 200 * Math.max(routes, DEFAULT_QUOTA.routes);
 export const OVER_BUDGET =
   'the rules and middlewares of the namespace are too much work for the ingress; an operator can raise -max-routes';
 

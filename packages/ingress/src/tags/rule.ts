@@ -36,12 +36,12 @@ const HTTP_MATCHERS = {
 interface RuleOptions {
   readonly protocol: Protocol;
   readonly syntax: RuleSyntax;
-  readonly isBounded: boolean;
+  readonly isUntrusted: boolean;
 }
 
 /** With a problem, the rule has only the hosts, which are `any` if it is malformed. */
 export function parseRule(text: string, options: RuleOptions): Rule & { readonly problem?: string } {
-  const { protocol, syntax, isBounded } = options;
+  const { protocol, syntax, isUntrusted } = options;
   const matches = [...text.matchAll(TOKEN)];
   const tokens = matches.map(([, token = '']) => token).toReversed();
   const parts: (Matcher | string)[] = [];
@@ -98,8 +98,8 @@ export function parseRule(text: string, options: RuleOptions): Rule & { readonly
   const hosts = found === 'any' ? found : [...new Set(found)];
   if (hosts !== 'any' && !parts.includes('&&')) return { hosts, parts: [], cost: 0 };
   const refuse = (problem: string): ReturnType<typeof parseRule> => ({ hosts, parts: [], cost: 0, problem });
-  if (isBounded && text.length > MAX_LENGTH) return refuse(`its rule has more than ${MAX_LENGTH} characters`);
-  if (isBounded && sizes.some((size) => size > MAX_REGEXP_SIZE))
+  if (isUntrusted && text.length > MAX_LENGTH) return refuse(`its rule has more than ${MAX_LENGTH} characters`);
+  if (isUntrusted && sizes.some((size) => size > MAX_REGEXP_SIZE))
     return refuse('its rule has a regular expression that is too large or not supported');
   const factor = sizeCostOf(text);
   const cost = sizes.reduce((sum, size) => sum + MATCHER_COST + Math.min(size, MAX_REGEXP_SIZE) * factor, 0);

@@ -10,7 +10,7 @@ import {
   DomainOwners,
   findJob,
   findUncertified,
-  keepWithinShare,
+  selectWithinQuota,
   readClaims,
   readIngressPolicy,
   readNamespacePolicy,
@@ -120,7 +120,7 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
   const owners = new DomainOwners(reader);
   const limit = readUsageLimit(reader, Namespace);
   const ingress = findIngressNode(reader);
-  const kept = keepWithinShare(reader, Namespace, limit);
+  const kept = selectWithinQuota(reader, Namespace, limit);
   const jobs = kept.jobs.toSorted((a, b) => compare(a.demand.id, b.demand.id));
   const apps = jobs.flatMap(({ demand: { id, claim }, domains, instances }) =>
     claim === undefined || domains === undefined

@@ -7,14 +7,14 @@ import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
 import { DomainOwners, domainsOf, isGranted, readClaim } from './domain-owners.js';
-import { shareRefusal, shareWarnings } from './share-admission.js';
+import { quotaRefusal, quotaWarnings } from './quota-admission.js';
 
 const MAX_DOMAINS = 1_000;
 const MAX_WARNINGS = 10;
 
 /** @throws APP_CONFLICT */
 export function requireDomains(reader: StateReader, job: Job): void {
-  const refusal = domainRefusal(reader, job) ?? shareRefusal(reader, job);
+  const refusal = domainRefusal(reader, job) ?? quotaRefusal(reader, job);
   if (refusal !== undefined) throw regionError('APP_CONFLICT', refusal);
 }
 
@@ -52,7 +52,7 @@ function describeHolder(reader: StateReader, owners: DomainOwners, domain: strin
 /** Names what the ingress leaves out of a job's tags. That is no error, because another proxy may read them. */
 export const domainWarnings = (reader: StateReader, job: Job): readonly string[] => [
   ...ownerWarnings(reader, job),
-  ...shareWarnings(reader, job),
+  ...quotaWarnings(reader, job),
 ];
 
 function ownerWarnings(reader: StateReader, job: Job): readonly string[] {

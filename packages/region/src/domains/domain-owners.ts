@@ -5,14 +5,21 @@ import { domainsOfJob, INGRESS_JOB, isIngress } from '@steppe/domain/internal';
 import { JOB_VERSIONS, JOBS, type StateReader, type StateTransaction } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS, jobKey, jobVersionKey } from '@steppe/state/internal';
 import * as v from 'valibot';
-import { INGRESS_META, limitOfShare, NAMESPACE_TERMS, termsOf, type IngressUse, type NamespacePolicy } from '#ingress';
+import {
+  INGRESS_META,
+  usageLimitOf,
+  POLICY_OVERRIDES,
+  namespacePolicyOf,
+  type QuotaUsage,
+  type NamespacePolicy,
+} from '#ingress';
 import { servingRelease } from '../apps/releases.js';
 
 const POLICY = v.object({
   namespaces: v.array(v.string()),
   /** Each lets the jobs of a namespace serve a domain, and an app among them take it over. */
   grants: v.optional(v.array(v.object({ domain: v.string(), namespace: v.string(), app: v.string() })), []),
-  terms: v.optional(NAMESPACE_TERMS, []),
+  terms: v.optional(POLICY_OVERRIDES, []),
   requestLog: v.optional(v.boolean()),
 });
 export type IngressPolicy = v.InferOutput<typeof POLICY>;
@@ -48,10 +55,10 @@ export function readIngressPolicy(reader: StateReader): IngressPolicy {
 }
 
 export const readNamespacePolicy = (reader: StateReader, namespace: string): NamespacePolicy =>
-  termsOf(readIngressPolicy(reader).terms, namespace);
+  namespacePolicyOf(readIngressPolicy(reader).terms, namespace);
 
-export const readUsageLimit = (reader: StateReader, namespace: string): IngressUse =>
-  limitOfShare(readNamespacePolicy(reader, namespace));
+export const readUsageLimit = (reader: StateReader, namespace: string): QuotaUsage =>
+  usageLimitOf(readNamespacePolicy(reader, namespace));
 
 export function readServedNamespaces(reader: StateReader): readonly string[] {
   const job = findJob(reader, INGRESS_JOB);

@@ -3,17 +3,17 @@ import { isHealthyService, serviceHealth } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import {
-  appPart,
-  combineUse,
-  domainPart,
+  appItem,
+  combineUsage,
+  domainItem,
   isWithin,
-  NO_USE,
-  sumOfUse,
-  UseTally,
-  type IngressUse,
-  type RoutedPart,
+  NO_USAGE,
+  sumUsage,
+  UsageCounter,
+  type QuotaUsage,
+  type QuotaItem,
 } from '#ingress';
-import { readDemands, useOf, type Demand, type RoutedInstance } from './route-demands.js';
+import { readDemands, usageOf, type Demand, type RoutedInstance } from './route-demands.js';
 import { replaceGuards, servesAnyOf, type StandIn } from './route-guards.js';
 
 interface KeptJob {
@@ -25,7 +25,7 @@ interface KeptJob {
 
 export interface KeptRoutes {
   /** Including what is left out. */
-  readonly use: IngressUse;
+  readonly use: QuotaUsage;
   readonly jobs: readonly KeptJob[];
   readonly standIns: readonly StandIn[];
 }
@@ -33,10 +33,10 @@ export interface KeptRoutes {
 /** Closing a host leaves out more, which can close further hosts. */
 const MAX_CLOSINGS = 3;
 
-export function keepWithinShare(reader: StateReader, namespace: string, limit: IngressUse): KeptRoutes {
+export function selectWithinQuota(reader: StateReader, namespace: string, limit: QuotaUsage): KeptRoutes {
   const demands = readDemands(reader, namespace);
-  const use = sumOfUse(demands.map(useOf));
-  if (isWithin(sumOfUse(demands.map(({ actual }) => actual)), limit)) {
+  const use = sumUsage(demands.map(usageOf));
+  if (isWithin(sumUsage(demands.map(({ actual }) => actual)), limit)) {
     const jobs = demands.map((demand) => ({
       demand,
       domains: demand.claim?.domains,
@@ -55,7 +55,7 @@ export function keepWithinShare(reader: StateReader, namespace: string, limit: I
   return { use, jobs: demands.map((demand) => ({ demand, domains: undefined, instances: new Set() })), standIns: [] };
 }
 
-const less = (a: IngressUse, b: IngressUse): IngressUse => combineUse(a, b, (x, y) => Math.max(0, x - y));
+const less = (a: QuotaUsage, b: QuotaUsage): QuotaUsage => combineUsage(a, b, (x, y) => Math.max(0, x - y));
 
 /**
  * Older jobs reserve what they declare first, whether or not it runs. So no job gains room while another is between two instances,
@@ -64,20 +64,20 @@ const less = (a: IngressUse, b: IngressUse): IngressUse => combineUse(a, b, (x, 
 function select(
   reader: StateReader,
   demands: readonly Demand[],
-  limit: IngressUse,
+  limit: QuotaUsage,
   closed: ReadonlySet<string>,
 ): readonly KeptJob[] {
   const jobs = demands.map((demand) => ({
     demand,
     domains: undefined as Set<string> | undefined,
     instances: new Set<RoutedInstance>(),
-    tally: new UseTally(),
-    room: NO_USE,
+    tally: new UsageCounter(),
+    room: NO_USAGE,
   }));
   let free = limit;
-  const widen = (job: (typeof jobs)[number], wanted: IngressUse): void => {
-    const added = combineUse(less(wanted, job.room), free, Math.min);
-    job.room = sumOfUse([job.room, added]);
+  const widen = (job: (typeof jobs)[number], wanted: QuotaUsage): void => {
+    const added = combineUsage(less(wanted, job.room), free, Math.min);
+    job.room = sumUsage([job.room, added]);
     free = less(free, added);
   };
   // A job that cannot fit at all must not take the room of the others. An app can do with some of its domains.
@@ -86,8 +86,8 @@ function select(
   );
   for (const job of fitting) widen(job, job.demand.least);
   for (const job of fitting) widen(job, job.demand.full);
-  const take = (job: (typeof jobs)[number], part: RoutedPart): boolean => {
-    if (!job.tally.add(part, sumOfUse([job.room, free]))) return false;
+  const take = (job: (typeof jobs)[number], part: QuotaItem): boolean => {
+    if (!job.tally.add(part, sumUsage([job.room, free]))) return false;
     widen(job, job.tally.use);
     return true;
   };
@@ -95,9 +95,9 @@ function select(
   const later: { readonly rank: number; readonly index: number; add(): void }[] = [];
   for (const job of jobs) {
     const { id, claim, instances } = job.demand;
-    if (claim !== undefined && take(job, appPart(id))) job.domains = new Set();
+    if (claim !== undefined && take(job, appItem(id))) job.domains = new Set();
     const addDomain = (domain: string): void => {
-      if (job.domains !== undefined && !closed.has(domain) && take(job, domainPart(domain))) job.domains.add(domain);
+      if (job.domains !== undefined && !closed.has(domain) && take(job, domainItem(domain))) job.domains.add(domain);
     };
     const services = new Set<string>();
     const ranked = instances

@@ -5,15 +5,15 @@ import { isAppService } from '@steppe/domain/apps/internal';
 import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
 import {
-  appPart,
-  combineUse,
-  domainPart,
-  instancePart,
-  NO_USE,
+  appItem,
+  combineUsage,
+  domainItem,
+  instanceItem,
+  NO_USAGE,
   routedAppTags,
-  UseTally,
-  type IngressUse,
-  type RoutedPart,
+  UsageCounter,
+  type QuotaUsage,
+  type QuotaItem,
 } from '#ingress';
 import { domainsOf, findJob, findServing, readClaim, type Claim } from './domain-owners.js';
 
@@ -23,13 +23,13 @@ export interface RoutedInstance {
   readonly isApp: boolean;
   /** As the table has them. */
   readonly tags: readonly string[];
-  readonly part: RoutedPart;
+  readonly part: QuotaItem;
 }
 
 interface Declared {
   /** With one instance of each service. */
-  readonly least: IngressUse;
-  readonly full: IngressUse;
+  readonly least: QuotaUsage;
+  readonly full: QuotaUsage;
 }
 
 export interface Demand extends Declared {
@@ -39,7 +39,7 @@ export interface Demand extends Declared {
   readonly claim: Claim | undefined;
   readonly instances: readonly RoutedInstance[];
   /** What it takes now. */
-  readonly actual: IngressUse;
+  readonly actual: QuotaUsage;
 }
 
 /** The oldest job comes first. */
@@ -52,7 +52,7 @@ export function readDemands(reader: StateReader, namespace: string): readonly De
 }
 
 /** What counts against the share: the larger of what a job takes and what it will take. */
-export const useOf = ({ full, actual }: Demand): IngressUse => combineUse(full, actual, Math.max);
+export const usageOf = ({ full, actual }: Demand): QuotaUsage => combineUsage(full, actual, Math.max);
 
 /** By the row of the job, with the rows from which each was made. */
 const demands = new WeakMap<object, { readonly inputs: readonly unknown[]; readonly demand: Demand }>();
@@ -81,7 +81,7 @@ function readDemand(reader: StateReader, namespace: string, id: string): Demand 
     ...instances.map((each) => versionOf(each.row)),
   ]);
   const declared = [...versions].flatMap((each) => (each === undefined ? [] : declaredBy(each)));
-  const listed = isListed ? [appPart(id), ...Array.from(claim.domains, domainPart)] : [];
+  const listed = isListed ? [appItem(id), ...Array.from(claim.domains, domainItem)] : [];
   const demand = {
     id,
     createIndex: row?.createIndex ?? Number.MAX_SAFE_INTEGER,
@@ -89,13 +89,14 @@ function readDemand(reader: StateReader, namespace: string, id: string): Demand 
     instances,
     least: largest(declared.map(({ least }) => least)),
     full: largest(declared.map(({ full }) => full)),
-    actual: new UseTally([...listed, ...instances.map(({ part }) => part)]).use,
+    actual: new UsageCounter([...listed, ...instances.map(({ part }) => part)]).use,
   };
   if (row !== undefined) demands.set(row, { inputs, demand });
   return demand;
 }
 
-const largest = (all: readonly IngressUse[]): IngressUse => all.reduce((a, b) => combineUse(a, b, Math.max), NO_USE);
+const largest = (all: readonly QuotaUsage[]): QuotaUsage =>
+  all.reduce((a, b) => combineUsage(a, b, Math.max), NO_USAGE);
 
 const appTagsOf = (app: Job | undefined): readonly string[] | undefined =>
   app?.taskGroups.flatMap(({ services }) => services).find(({ name }) => name === app.id)?.tags;
@@ -119,7 +120,7 @@ function routedInstance(
     row,
     isApp,
     tags,
-    part: instancePart({ name: row.serviceName, address: row.address, tags, ports, isApp }),
+    part: instanceItem({ name: row.serviceName, address: row.address, tags, ports, isApp }),
   };
   routedInstances.set(row, instance);
   return instance;
@@ -140,19 +141,19 @@ export function declaredBy(job: Job): Declared {
   const isApp = isAppService(job);
   const domains = isApp ? domainsOf(job) : [];
   const isListed = isApp && (domains.length > 0 || appTagsOf(job) !== undefined);
-  const listed = isListed ? [appPart(job.id), ...domains.map(domainPart)] : [];
+  const listed = isListed ? [appItem(job.id), ...domains.map(domainItem)] : [];
   const groups = job.stop || isLaunchedOnly(job) ? [] : job.taskGroups.filter(({ count }) => count !== 0);
-  const tally = (countOf: (group: TaskGroup) => number, isCanary: boolean): IngressUse => {
+  const tally = (countOf: (group: TaskGroup) => number, isCanary: boolean): QuotaUsage => {
     const parts = groups.flatMap((group) =>
       servicesOfGroup(group).flatMap(({ name, address, tags, canaryTags }) => {
         const isOwn = isListed && name === job.id;
         const given = isCanary && canaryTags.length > 0 ? canaryTags : tags;
         if (countOf(group) === 0 || (!isOwn && !given.some(isTraefikTag))) return [];
-        const part = instancePart({ name, address, tags: given, ports: countPorts(group), isApp: isOwn });
+        const part = instanceItem({ name, address, tags: given, ports: countPorts(group), isApp: isOwn });
         return { ...part, bytes: part.bytes * countOf(group) };
       }),
     );
-    return new UseTally([...listed, ...parts]).use;
+    return new UsageCounter([...listed, ...parts]).use;
   };
   const declared = {
     least: tally(() => 1, false),

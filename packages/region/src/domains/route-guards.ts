@@ -1,7 +1,7 @@
 // Without a router that has middlewares, its requests reach a wider router. Traefik also drops a router whose middleware is missing.
 // So leaving out either could open what it protects, unless something stands in for it.
 import { isRouteTag } from '@steppe/domain/internal';
-import { combineUse, definitionInTag, hostsInRule, instancePart, UseTally, type IngressUse } from '#ingress';
+import { combineUsage, definitionInTag, hostsInRule, instanceItem, UsageCounter, type QuotaUsage } from '#ingress';
 import type { Demand, RoutedInstance } from './route-demands.js';
 
 /** An instance that is never healthy: its rules answer 503, and its middlewares serve the routers of others. */
@@ -36,7 +36,7 @@ const RESERVE = 0.25;
 /** @returns `exposed`: the hosts whose guards have no stand-ins, so that nothing may serve them */
 export function replaceGuards(
   jobs: readonly Job[],
-  limit: IngressUse,
+  limit: QuotaUsage,
 ): { readonly standIns: readonly StandIn[]; readonly exposed: Hosts } {
   const kept = jobs.flatMap(({ instances }) => [...instances].flatMap(definitionsOf));
   const served = new Set(jobs.flatMap(({ domains = [] }) => [...domains]));
@@ -45,12 +45,12 @@ export function replaceGuards(
   const isReached = (hosts: Hosts): boolean =>
     servesAny || (hosts === 'any' ? served.size > 0 : hosts.some((host) => served.has(host)));
 
-  const reserve = combineUse(limit, limit, (amount) => Math.ceil(amount * RESERVE));
-  const tally = new UseTally();
+  const reserve = combineUsage(limit, limit, (amount) => Math.ceil(amount * RESERVE));
+  const tally = new UsageCounter();
   const standIns: StandIn[] = [];
   const standIn = (serviceName: string, given: readonly string[]): boolean => {
     const tags = ['traefik.enable=true', ...given];
-    return tally.add(instancePart({ name: serviceName, tags }), reserve) && standIns.push({ serviceName, tags }) > 0;
+    return tally.add(instanceItem({ name: serviceName, tags }), reserve) && standIns.push({ serviceName, tags }) > 0;
   };
 
   const exposed = new Set<string>();

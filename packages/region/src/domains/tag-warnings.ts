@@ -3,7 +3,7 @@ import { isAppService } from '@steppe/domain/apps/internal';
 import { isTraefikTag, tagsOfJob } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES } from '@steppe/state/internal';
-import { definitionInTag, ingressTagProblems, termsOf } from '#ingress';
+import { definitionInTag, ingressTagProblems, namespacePolicyOf } from '#ingress';
 import { readIngressPolicy } from './domain-owners.js';
 
 /** Names the tags that the ingress leaves out. They are no error, because another proxy may read them. */
@@ -13,7 +13,7 @@ export function tagWarnings(reader: StateReader, job: Job): readonly string[] {
   if (!namespaces.includes(job.namespace)) return [];
   let names: ReadonlySet<string> | undefined;
   const isDefined = (name: string): boolean => (names ??= readNamesOfOthers(reader, job)).has(name);
-  return ingressTagProblems(job, termsOf(terms, job.namespace), isAppService(job), isDefined);
+  return ingressTagProblems(job, namespacePolicyOf(terms, job.namespace), isAppService(job), isDefined);
 }
 
 const readNamesOfOthers = (reader: StateReader, { namespace, id }: Job): ReadonlySet<string> =>

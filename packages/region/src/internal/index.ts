@@ -102,7 +102,7 @@ export {
   readServedNamespaces,
   readUsageLimit,
 } from '../domains/domain-owners.js';
-export { keepWithinShare, type KeptRoutes } from '../domains/kept-routes.js';
+export { selectWithinQuota, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';
 export type { RoutedInstance } from '../domains/route-demands.js';
 export { EvaluationRouter } from '../scheduling/evaluation-router.js';

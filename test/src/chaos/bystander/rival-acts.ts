@@ -1,5 +1,5 @@
 // What the other team does. Its token allows all of it, so the servers may refuse an act, but must not fail.
-import { DEFAULT_SHARE } from '@steppe/ingress/internal';
+import { DEFAULT_QUOTA } from '@steppe/ingress/internal';
 import { eventually, type SeededRandom } from '@steppe/testing';
 import assert from 'node:assert/strict';
 import type { FloodSettings } from '../flood.js';
@@ -146,7 +146,7 @@ export const ACTS = {
   },
 
   routes: (scene) =>
-    runLargest(scene, around(scene.random, DEFAULT_SHARE.routes), 'routes', (count) => ({
+    runLargest(scene, around(scene.random, DEFAULT_QUOTA.routes), 'routes', (count) => ({
       tags: listOf(count, (n) => `http.routers.${scene.id}-${n}.rule=${host(scene.id)} && Path(\`/${n}\`)`),
     })),
 
@@ -154,7 +154,7 @@ export const ACTS = {
   bytes(scene) {
     const [services, count] = [pick(scene.random, [5, 20]), pick(scene.random, [1, 3])];
     const unit = `KiB of tags in ${services} services, on ${count} instances`;
-    return runLargest(scene, around(scene.random, DEFAULT_SHARE.tagsKib), unit, (kib) => ({
+    return runLargest(scene, around(scene.random, DEFAULT_QUOTA.tagsKib), unit, (kib) => ({
       ...withMiddlewares(scene, headersOf(kib / services / count, 'x'.repeat(930))),
       services,
       count,
@@ -163,7 +163,7 @@ export const ACTS = {
 
   /** The servers cannot refuse what grows only on the node, which allows each allocation 256 KiB of that. */
   interpolation(scene) {
-    const kib = around(scene.random, DEFAULT_SHARE.tagsKib);
+    const kib = around(scene.random, DEFAULT_QUOTA.tagsKib);
     const job = {
       ...withMiddlewares(scene, headersOf(30, '${NOMAD_META_text}')),
       count: Math.ceil(kib / 240),
@@ -173,7 +173,7 @@ export const ACTS = {
   },
 
   async domains({ rival, random, id }) {
-    const size = pick(random, [150, Math.min(DEFAULT_SHARE.domains, 1_000)]);
+    const size = pick(random, [150, Math.min(DEFAULT_QUOTA.domains, 1_000)]);
     const count = pick(random, [1, 2, 9]);
     let accepted = 0;
     for (let n = 0; n < count; n += 1) if (await rival.submit(appWithDomains(`${id}-${n}`, size))) accepted += 1;
@@ -182,7 +182,7 @@ export const ACTS = {
 
   async churn({ rival, id }) {
     for (let n = 0; n < 5; n += 1) {
-      await rival.submit(appWithDomains(`${id}-${n}`, DEFAULT_SHARE.orders));
+      await rival.submit(appWithDomains(`${id}-${n}`, DEFAULT_QUOTA.orders));
       await rival.request('DELETE', `job/${id}-${n}?purge=true`);
     }
     return 'apps with new domains that come and go';

@@ -4,7 +4,7 @@ import {
   leavesOutDomains,
   ORDER_IS_WAITING,
   REORDER_COMMAND,
-  shareProblem,
+  quotaProblem,
   type DomainFacts,
 } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
@@ -36,7 +36,7 @@ function judgeIngress({ Namespaces: [namespace], Address, HasController, ...fact
 
 const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
   Shares.flatMap((share): readonly Outcome[] => {
-    const { excess, loss } = shareProblem(share) ?? {};
+    const { excess, loss } = quotaProblem(share) ?? {};
     if (excess === undefined) return [];
     const cause = `It exceeds its share of the ingress, which ${loss === undefined ? 'refuses jobs that add to that' : `leaves out ${loss}`}`;
     return [{ severity: 'warning', subject: `namespace ${share.Namespace}`, cause, remedy: `The ${excess}.` }];

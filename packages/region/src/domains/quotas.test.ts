@@ -2,11 +2,11 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { NAMESPACES } from '@steppe/state/internal';
-import { limitOfShare, termsOf } from '#ingress';
+import { usageLimitOf, namespacePolicyOf } from '#ingress';
 import { putServices } from '../services/service-writes.js';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
 import { readIngressPolicy } from './domain-owners.js';
-import { keepWithinShare } from './kept-routes.js';
+import { selectWithinQuota } from './kept-routes.js';
 
 let region: AppRegion;
 
@@ -56,8 +56,8 @@ function run(id: string, tags?: readonly string[], more: object = {}) {
 
 function routed() {
   const reader = region.state.snapshot();
-  const limit = limitOfShare(termsOf(readIngressPolicy(reader).terms, 'default'));
-  const { jobs, standIns } = keepWithinShare(reader, 'default', limit);
+  const limit = usageLimitOf(namespacePolicyOf(readIngressPolicy(reader).terms, 'default'));
+  const { jobs, standIns } = selectWithinQuota(reader, 'default', limit);
   return {
     instances: jobs.flatMap(({ instances }) => Array.from(instances, ({ row }) => row.id)).toSorted(),
     domains: jobs.flatMap(({ domains = [] }) => [...domains]),

@@ -1,24 +1,24 @@
 import type { IngressStatus } from '@steppe/api';
-import { describeExcess, type IngressUse } from '#ingress';
+import { describeExcess, type QuotaUsage } from '#ingress';
 
 type Share = NonNullable<IngressStatus['Shares']>[number];
 
 const MAX_NAMED = 10;
 
-const useOf = ({ Routes, Bytes, Domains }: Share['Use']): IngressUse => ({
+const usageOf = ({ Routes, Bytes, Domains }: Share['Use']): QuotaUsage => ({
   routes: Routes,
   bytes: Bytes,
   domains: Domains,
 });
 
 /** `undefined` unless the namespace exceeds its share. `loss` names what the ingress leaves out, if anything. */
-export function shareProblem({
+export function quotaProblem({
   Namespace,
   Use,
   Limit,
   LeftOut,
 }: Share): { readonly excess: string; readonly loss: string | undefined } | undefined {
-  const excess = describeExcess(Namespace, 'needs', useOf(Use), useOf(Limit));
+  const excess = describeExcess(Namespace, 'needs', usageOf(Use), usageOf(Limit));
   if (excess === undefined) return undefined;
   const named = LeftOut.slice(0, MAX_NAMED).map(({ Name, Instances, Domains }) => {
     const parts = [countOf(Instances, 'instance'), countOf(Domains, 'domain')].flat();
@@ -45,14 +45,14 @@ export const leavesOutDomains = (
   );
 
 /** For the owner of an app, whose own services are named first. */
-export function shareWarnings(
+export function quotaWarnings(
   { Shares = [] }: Pick<IngressStatus, 'Shares'>,
   namespace: string,
   app: string,
 ): readonly string[] {
   return Shares.filter(({ Namespace }) => Namespace === namespace).flatMap((share) => {
     const LeftOut = share.LeftOut.toSorted((a, b) => Number(b.Job === app) - Number(a.Job === app));
-    const { excess, loss } = shareProblem({ ...share, LeftOut }) ?? {};
+    const { excess, loss } = quotaProblem({ ...share, LeftOut }) ?? {};
     return excess === undefined ? [] : `the ingress leaves out ${loss ?? 'what exceeds a share'}: the ${excess}`;
   });
 }
