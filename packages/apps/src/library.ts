@@ -27,7 +27,7 @@ export interface AppSnapshot {
 }
 
 export interface Build {
-  /** Empty if it is unknown. */
+  /** The project's commit, or an empty string if it is unknown. */
   readonly commit: string;
 }
 

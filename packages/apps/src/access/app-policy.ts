@@ -27,7 +27,10 @@ const CAPABILITIES = [
 const JOB_PATHS = 'nomad/jobs/';
 const OWN_NAMESPACE = 'Give the app a namespace of its own';
 
-/** The length keeps the app `b-c` in the namespace `a` apart from the app `c` in `a-b`. */
+/**
+ * The name ends in the length of the app's name, which keeps the app `b-c` in the namespace `a` apart from `c` in
+ * `a-b`.
+ */
 export const policyName = ({ app, namespace }: App): string => `deploy-${namespace}-${app}-${app.length}`;
 
 /** Creates the policy with which `steppe deploy` and `steppe app` work for one app. @returns its name */
@@ -56,7 +59,7 @@ export async function applyAppPolicy(
   return name;
 }
 
-/** Warns if the credential of another app reaches a new one. Only a management token sees all policies. */
+/** Warns if the policy of another app gives access to a new app. Only a management token sees all policies. */
 export async function warnAboutOtherPolicies(
   { client, report }: Session,
   { name: app, namespace, job }: AppState,

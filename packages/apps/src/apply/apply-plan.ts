@@ -206,12 +206,15 @@ async function follow(session: Applying, { app, action }: FullPlan, written: Job
   }
   if (session.detach === true) return { status: 'pending', version, message: `Version ${version} is submitted.` };
   const outcome = await awaitRollout(session, app, job, written.EvalID);
-  // The number of this version is that of no release.
+  // The message omits the version, because only the version of a release means something to the user.
   if (outcome.status !== 'deployed' || action.type === 'release') return outcome;
   return { ...outcome, message: 'The change is rolled out.' };
 }
 
-/** Sends what the jobs of a release need. @returns its cron jobs */
+/**
+ * Sends the uploads and values that the jobs of a release need.
+ * @returns the release's cron jobs
+ */
 async function prepareRelease(session: Session, app: AppState, action: ReleaseAction): Promise<readonly BatchJob[]> {
   const { client } = session;
   const { spec, job, build } = action;
@@ -224,7 +227,7 @@ async function prepareRelease(session: Session, app: AppState, action: ReleaseAc
       throw error;
     });
   }
-  // The record lets `app destroy` find the values of a first deployment that gets no further.
+  // The record is created first, so that `app destroy` finds the values of a first deployment that fails later.
   if (app.job === undefined) await updateRecord(client, app, {});
   await storeValues(client, app, action, [...stepJobsOf(action), ...cronJobs]);
   return cronJobs;

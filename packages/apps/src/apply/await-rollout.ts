@@ -14,7 +14,9 @@ import { hasEnded } from './batch-allocation.js';
 import type { Outcome } from './outcome.js';
 
 const UNDER_WAY = new Set(['initializing', 'pending', 'running']);
-/** An instance that takes longer to end is only finishing its requests, or is cut off. */
+/**
+ * How long to wait for replaced instances. One that takes longer is only finishing its requests, or is disconnected.
+ */
 const REPLACED_WAIT_MS = 10_000;
 
 /** Follows a version of an app's service, and the revert that its failure causes. */
@@ -106,7 +108,10 @@ const webOf = (job: Job | undefined): TaskGroup | undefined => job?.TaskGroups?.
 const domainUrlsOf = (job: Job | undefined): readonly string[] =>
   domainsInTags(webOf(job)?.Services?.[0]?.Tags ?? []).map((domain) => `https://${domain}`);
 
-/** A deployment succeeds before the proxy has noticed it, so a domain can lead to the old code while that runs. */
+/**
+ * Waits for the replaced instances to end. A deployment succeeds before the proxy has noticed it, so a domain can still
+ * lead to the old code while that runs.
+ */
 const awaitReplaced = (session: Session, id: string): Promise<unknown> =>
   withDeadline(
     { clock: new SystemClock(), timeoutMs: REPLACED_WAIT_MS, signals: [session.signal] },
@@ -116,10 +121,13 @@ const awaitReplaced = (session: Session, id: string): Promise<unknown> =>
         (options) => session.client.watch('/v1/job/{id}/allocations', { id }, options),
         (all) => all.every((each) => each.TaskGroup !== 'web' || each.DesiredStatus === 'run' || hasEnded(each)),
       ),
-    // The deployment has succeeded, however this wait ends.
+    // A timeout is ignored, because the deployment has already succeeded.
   ).catch(() => undefined);
 
-/** @returns why not everything was placed */
+/**
+ * Waits for an evaluation.
+ * @returns the reason why not everything was placed, if there is one
+ */
 export const awaitPlacement = async (session: Session, id: string): Promise<string | undefined> =>
   placementProblem(await awaitEvaluation(session, id));
 
@@ -135,7 +143,10 @@ const placementProblem = ({ Status, StatusDescription, FailedTGAllocs }: Evaluat
     ? `The evaluation has failed: ${StatusDescription}`
     : placementFailures(FailedTGAllocs ?? {}) || undefined;
 
-/** @returns `undefined` if the version needs none */
+/**
+ * Waits for the end of a version's deployment.
+ * @returns `undefined` if the version has no deployment
+ */
 async function awaitDeployment(session: Session, id: string, version: number): Promise<Deployment | undefined> {
   const find = (all: readonly Deployment[] | null): Deployment | undefined =>
     all?.toSorted((a, b) => b.CreateIndex - a.CreateIndex).find(({ JobVersion }) => JobVersion === version);

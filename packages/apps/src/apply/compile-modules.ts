@@ -28,7 +28,7 @@ import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-all
 import { readPart, registerAttempt, requireRoom } from './register-job.js';
 
 const RESULT = v.array(v.object({ name: v.string(), isExecutable: v.boolean(), base64: v.string() }));
-/** The compiler gets the most for which a node has room. */
+/** The memory sizes to try for the compiler. It gets the largest for which a node has room. */
 const MEMORY_MB = [2_048, 1_024, 640, 256];
 const SHOWN_CHARACTERS = 4_000;
 const POLL_MS = 2_000;
@@ -40,7 +40,10 @@ interface Work extends Compiling, Compilation {
   readonly id: string;
 }
 
-/** Has a node compile the modules that a build lacks. Many packages have a fallback, so only the loss of an earlier result is an error. */
+/**
+ * Compiles the native modules that a build lacks on a node. Many packages have a fallback, so a failure is an error
+ * only if the app would lose a module that an earlier release has had compiled.
+ */
 export async function compileModules(session: Session, planned: ProjectBuild, runtime: Runtime): Promise<ProjectBuild> {
   const { client, report, signal } = session;
   const { compiling } = planned;
@@ -53,7 +56,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
     const work = { ...compiling, ...compilation, build, runtime, id };
     report({ type: 'notice', message: `Compiling ${module.name} on a node, which can take minutes` });
     try {
-      // The job outlasts an interrupted or failed deployment, but its node may have deleted the output.
+      // The result of an interrupted or failed deployment's job is reused, unless its node has deleted the output.
       let files =
         earlier !== undefined && existsSync(markerPathOf(work, earlier))
           ? await awaitResult({ ...session, report: () => undefined }, work, earlier).catch(() => undefined)
@@ -74,7 +77,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
     } catch (error) {
       signal?.throwIfAborted();
       if (isOutage(error)) throw error;
-      // The next deployment tries again, and this must not stay as a failing job.
+      // The job is purged, so that it does not remain as a failing job. The next deployment tries again.
       await client.delete('/v1/job/{id}', { id, purge: true }).catch(() => undefined);
       const problem = `${module.name} could not be compiled on a node: ${errorMessage(error)}`;
       const current = planned.app.spec?.runtime.artifacts ?? [];
@@ -88,7 +91,7 @@ export async function compileModules(session: Session, planned: ProjectBuild, ru
   return build;
 }
 
-/** It says nothing about the module, so it is no reason to deploy without that. */
+/** An outage says nothing about the module, so it is no reason to deploy without the module. */
 const isOutage = (error: unknown): boolean =>
   error instanceof ConnectionFailed ||
   (error instanceof UnexpectedResponse && error.status >= 500) ||
@@ -194,7 +197,10 @@ function readLog(
   return readBody(read(), COMPILE_OUTPUT_MB * MIB);
 }
 
-/** The result can only add files to its own package, and is never written to this machine's disk. */
+/**
+ * Decodes the output of a compile job. It can only add files to its own package, and is never written to this machine's
+ * disk.
+ */
 function decodeResult(output: Buffer, { build, module, part, system }: Work): FileTree {
   const { root, parts } = build.packaged.release;
   const taken = new Set(

@@ -14,7 +14,7 @@ import { noSuchApp, type AppState } from '../record/app-state.js';
 import { TERMS } from '../terms.js';
 import { awaitEnd } from './await-rollout.js';
 
-/** Longer than an instance can take to stop. */
+/** The wait is longer than an instance can take to stop. */
 const END_WAIT_MS = 60_000;
 const WHILE_IN_USE = { backoff: { baseMs: 250, maxMs: 1_000 }, maxAttempts: 60 };
 const OWN_VARIABLE = new RegExp(`^(?:${STEP_PART}|${COMMAND_PART}|${CRON_PREFIX}[\\w-]+|[\\w-]+/${APP_TASK})$`);
@@ -22,7 +22,7 @@ const OWN_VARIABLE = new RegExp(`^(?:${STEP_PART}|${COMMAND_PART}|${CRON_PREFIX}
 /** What destroying an app removes. */
 export interface Destruction {
   readonly app: AppState;
-  /** Whether it has a job, or a record of values or a failed first deployment. */
+  /** Whether the app has a job, or a record of stored values or of a failed first deployment. */
   readonly exists: boolean;
   readonly parts: readonly Part[];
   readonly variables: readonly string[];
@@ -59,11 +59,11 @@ export async function planDestruction(
       'APP_REFUSED',
       'Deleting volumes needs the capability "host-volume-delete". Nothing was destroyed; leave out -volumes, or use another token.',
     );
-  // Otherwise these could belong to a job that somebody is about to register.
+  // Without an app, the variables are kept, because they could belong to a job that somebody is about to register.
   return { app, exists, parts, variables: exists ? await listVariables(client, app.name) : [], volumesToDelete };
 }
 
-/** Leaves the volumes. */
+/** Purges the jobs, variables and record of an app. The caller deletes the volumes. */
 export async function destroyApp(
   session: Session,
   { app, parts, variables, volumesToDelete }: Destruction,
@@ -71,7 +71,7 @@ export async function destroyApp(
   const { client, report } = session;
   const { name, job, record } = app;
   if (volumesToDelete.length > 0) await endJobs(session, [...parts, ...(job === undefined ? [] : [job])]);
-  // A job that has not been purged yet can launch another.
+  // The jobs are listed again, because a job can launch another until it is purged.
   for (let left = parts; left.length > 0; left = await listParts(client, name))
     for (const { ID: id } of left) await unlessMissing(client.delete('/v1/job/{id}', { id, purge: true }));
   for (const path of variables) {
@@ -101,7 +101,7 @@ async function endJobs(session: Session, jobs: readonly Part[]): Promise<void> {
   }).catch(() => undefined);
 }
 
-/** A token that may not list jobs does not see the launches, which would go on running. */
+/** Refuses a token that may not list jobs. It would not see the launched child jobs, which would keep running. */
 async function requireAllLaunches(client: ApiClient, parts: readonly Part[]): Promise<void> {
   for (const { ID: id } of parts.filter(({ ParentID }) => ParentID === '')) {
     const { Pending = 0, Running = 0 } = (await client.get('/v1/job/{id}/summary', { id })).Children ?? {};

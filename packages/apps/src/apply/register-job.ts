@@ -15,7 +15,10 @@ export function planJob(client: ApiClient, Job: JobInput): Promise<JobPlanRespon
   return withErrorPrefix(`Error planning the job "${id}": `, () => client.put('/v1/job/{id}/plan', { id }, { Job }));
 }
 
-/** A deployment without a progress deadline would wait for room indefinitely. @throws APP_NO_ROOM */
+/**
+ * Checks that a job can be placed, because a deployment without a progress deadline would wait for room indefinitely.
+ * @throws APP_NO_ROOM
+ */
 export async function requireRoom(client: ApiClient, job: JobInput, withoutCanary?: string): Promise<void> {
   const { FailedTGAllocs: failed, Annotations } = await planJob(client, job);
   if (Object.keys(failed ?? {}).length === 0) return;
@@ -71,7 +74,10 @@ export const submitting = (request: Promise<JobRegisterResponse>, caller: Caller
     throw new Error(`Error submitting job: ${errorMessage(cause)}`, { cause });
   });
 
-/** Reads another job of an app. @throws APP_REFUSED if a job of that name does not belong to the app */
+/**
+ * Reads one of an app's batch jobs.
+ * @throws APP_REFUSED if a job of that name does not belong to the app
+ */
 export async function readPart(client: ApiClient, id: string): Promise<Job | undefined> {
   const job = await readJob(client, id);
   if (job === undefined || isAppPart(marksOf(job))) return job;
@@ -81,7 +87,7 @@ export async function readPart(client: ApiClient, id: string): Promise<Job | und
   );
 }
 
-/** Registers a job that only launches others, whatever its present version is. */
+/** Registers a job that only launches others, and replaces whichever version it has. */
 export async function registerPart(client: ApiClient, { id, job }: BatchJob): Promise<void> {
   for (;;) {
     try {

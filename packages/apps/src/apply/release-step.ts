@@ -18,12 +18,12 @@ import { awaitAllocation, hasEnded, hasStarted, hasSucceeded } from './batch-all
 import type { Outcome } from './outcome.js';
 import { readPart, registerAttempt, requireRoom } from './register-job.js';
 
-/** In this time, a command whose step has ended registers its service. */
+/** The polling interval, which gives another command whose step has ended the time to register its service. */
 const POLL_MS = 2_000;
 
 const clock = new SystemClock();
 
-/** The job of the step, if the release has one. */
+/** Returns the job of the pre-deploy step, if the release has one. */
 export const stepJobsOf = ({ spec, build }: ReleaseAction): readonly BatchJob[] =>
   build === undefined || stepLine(build) === ''
     ? []
@@ -45,7 +45,7 @@ export async function runReleaseStep(
   if (build === undefined) return undefined;
   const [line, id] = [stepLine(build), stepId(app.name)];
   if (line === '') return undefined;
-  // Its volumes may be new.
+  // The record is read again, because the app's volumes may just have been created.
   const record = await readRecord(client, app);
   const digest = stepDigest(line, runtime, record?.Volumes ?? []);
   for (let hasWaited = false; ; ) {

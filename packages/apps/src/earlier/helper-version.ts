@@ -12,6 +12,7 @@ import type { Strings } from '../record/app-spec.js';
  * files of earlier releases without asking the app.
  */
 export const HELPER_VERSION = 3;
+const OLDEST_SAFE_FOR_SITES = 2;
 
 export const FAULTY_HELPER =
   'any visitor can end the app, or bypass its login, through the file server that an earlier version has uploaded with it';
@@ -37,7 +38,7 @@ export const hasFaultyHelper = ({ Meta, TaskGroups }: JobInput): boolean =>
     .some(
       ({ Config, Env }) =>
         servesFiles(Config ?? {}, Env ?? {}) &&
-        Number(Meta?.[APP_META.helper] ?? 1) < (isSite(Config ?? {}) ? 2 : HELPER_VERSION),
+        Number(Meta?.[APP_META.helper] ?? 1) < (isSite(Config ?? {}) ? OLDEST_SAFE_FOR_SITES : HELPER_VERSION),
     );
 
 /** Matches the path of the helper's entry point, which differs between a bundle and a checkout. */

@@ -1,4 +1,5 @@
-// `steppe app run` starts its command with `alloc exec`, which has a terminal. The task only lasts as long as that command.
+// `steppe app run` starts its command with `alloc exec`, which provides a terminal. This module keeps the allocation's
+// task alive exactly as long as that command runs.
 import { once } from 'node:events';
 import { rmSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
@@ -14,12 +15,12 @@ const LINGER_MS = 5_000;
 /** A command ends its message with this word if another command will follow. */
 const MORE = 'more';
 
-/** The path of a socket is limited to about 100 bytes. */
+/** The path is relative, because the path of a socket is limited to about 100 bytes. */
 const socketPath = (): string => relative('.', join(process.env['NOMAD_SECRETS_DIR'] ?? '.', 'run.sock'));
 
 const exitAfter = (ms: number, code: number): NodeJS.Timeout => setTimeout(() => process.exit(code), ms);
 
-/** Exits with the code of the command, or with 1 if that is killed or never comes. */
+/** Runs as the task. It exits with the command's exit code, or with 1 if the command is killed or never starts. */
 export function holdAllocation(): void {
   // The copies are deleted on exit. The allocation's directory outlives the task, so each backup would leave one
   // behind.
@@ -28,7 +29,7 @@ export function holdAllocation(): void {
   let deadline = exitAfter(WAIT_MS, 1);
   createServer((socket) => {
     clearTimeout(deadline);
-    // The end of the task would also cut off the last output of the command.
+    // The task lingers, because its end would cut off the last output of the command.
     void text(socket).then((code) =>
       code.endsWith(MORE) ? (deadline = exitAfter(WAIT_MS, 0)) : exitAfter(LINGER_MS, Number(code || 1)),
     );

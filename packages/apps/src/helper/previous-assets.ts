@@ -7,7 +7,7 @@ import { listPublicFiles, pathOf } from './public-files.js';
 import { sendFile } from './send-file.js';
 
 interface Asset {
-  /** The end of its URL. The start depends on the settings of the app. */
+  /** The end of the file's URL. The start depends on the settings of the app. */
   readonly suffix: string;
   readonly file: string;
   /** The URL suffix of a similar file in the current release, which the app should protect in the same way. */

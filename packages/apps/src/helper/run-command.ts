@@ -38,7 +38,10 @@ export function runProgram(helper: string, program: string, args: readonly strin
   });
 }
 
-/** Nodes need no package manager, so stand-ins run scripts and commands. @returns their directory */
+/**
+ * Writes shims for the package managers, so that nodes can run scripts without having one.
+ * @returns their directory
+ */
 function createManagers(helper: string): string {
   const directory = join(process.env['NOMAD_ALLOC_DIR'] ?? '.', 'tmp/managers');
   if (mkdirSync(directory, { recursive: true }) === undefined) return directory;
@@ -90,7 +93,7 @@ export function readCall(manager: string, all: readonly string[]): Call {
   const first = manager.endsWith('x') ? 'exec' : next();
   const isExec = first === 'exec' || (first === 'x' && /^(?:npm|bun)$/.test(manager));
   const name = isExec || first === 'run' || first === 'run-script' ? next() : first;
-  // npm takes the options before `--` for its own.
+  // npm treats the options before `--` as its own.
   const end = words.includes('--') ? words.indexOf('--') : words.length;
   const isOwn = (word: string, at: number): boolean =>
     manager === 'npm' ? at <= end && word.startsWith('-') && !options.includes('--') : at === 0 && word === '--';

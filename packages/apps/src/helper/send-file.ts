@@ -5,7 +5,7 @@ import { extname } from 'node:path';
 
 const ENCODINGS: Readonly<Record<string, string>> = { '.br': 'br', '.gz': 'gzip' };
 
-/** Includes both ends, and is empty if `start` is greater. */
+/** A byte range that includes both ends. It is empty if `start` is greater than `end`. */
 interface Range {
   readonly start: number;
   readonly end: number;
@@ -56,10 +56,13 @@ export function tryStat(path: string): Stats | undefined {
   }
 }
 
-/** `undefined` for the whole file, which HTTP allows as the answer to several ranges and to malformed ones. */
+/**
+ * Parses the Range header. `undefined` means the whole file, which HTTP allows as the answer to several ranges and to
+ * malformed ones.
+ */
 function rangeOf({ method, headers }: IncomingMessage, { size, mtime }: Stats): Range | undefined {
   const [, first = '', last = ''] = /^bytes=(\d*)-(\d*)$/i.exec(headers.range ?? '') ?? [];
-  // A weak tag never satisfies this condition.
+  // Only a date is compared, because a weak ETag never satisfies If-Range.
   const hasChanged = 'if-range' in headers && headers['if-range'] !== mtime.toUTCString();
   if (method !== 'GET' || first + last === '' || hasChanged || size === 0) return undefined;
   if (first === '') return { start: Math.max(0, size - Number(last)), end: size - 1 };
@@ -87,7 +90,7 @@ function copy(file: string, range: Range, response: ServerResponse): void {
   response.on('close', () => stream.destroy());
   stream
     .on('error', () => response.destroy())
-    // If the file has shrunk, the visitor would wait for the rest.
+    // If the file has shrunk, the connection is closed, because the visitor would wait for the rest.
     .on('end', () => (stream.bytesRead > range.end - range.start ? response.end() : response.destroy()))
     .pipe(response, { end: false });
 }

@@ -29,7 +29,7 @@ export function serveSite(directory: string, args: readonly string[], volumes: r
     candidatesOf(path, response.req).some(({ name, isEncoded }) => {
       const file = files.get(name);
       if (file === undefined) return false;
-      // Builds copy the files of `public` under their own names.
+      // Files from `public` are not immutable, because builds copy them without a hash in their names.
       const isHashed = isAsset(path) && !existsSync(join('public', path));
       const caching = { 'Cache-Control': isHashed ? IMMUTABLE : 'no-cache', Vary: 'Accept-Encoding' };
       return sendFile(response, file, caching, isEncoded);
@@ -51,7 +51,7 @@ export function serveSite(directory: string, args: readonly string[], volumes: r
   process.once('SIGTERM', () => server.close());
 }
 
-/** The files that can answer for a path, the best first. A build may have compressed them. */
+/** Lists the files that can answer for a path, with the best first. A build may have precompressed them. */
 function candidatesOf(path: string, { headers }: IncomingMessage): readonly { name: string; isEncoded: boolean }[] {
   const accepted = (headers['accept-encoding'] ?? '').toLowerCase().replaceAll(' ', '').split(',');
   const compressed = (encoding: string, ending: string): readonly string[] =>

@@ -6,7 +6,7 @@ import { chmodSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, w
 import { join } from 'node:path';
 import { withCopies } from './backup-copies.js';
 
-/** Inside of the volume, so that files get to their place without a copy. */
+/** The staging directory is inside the volume, so that files can be moved into place without a copy. */
 const STAGE = '.steppe-restore';
 /** A failed restore prints this marker if it has not changed the volume. */
 export const UNCHANGED = 'steppe-volume-unchanged';
@@ -29,7 +29,7 @@ export function transferVolume(role: 'save' | 'restore', directory: string, opti
 function save(directory: string, copies: string | undefined): void {
   const first = copies === undefined ? [] : withCopies(copies);
   const code = run('tar', '-cf-', ...FORMAT, '--anchored', `--exclude=./${STAGE}`, ...first, '-C', directory, '.');
-  // Other programs than GNU tar have that code for all errors.
+  // The exit code for changed files is accepted only from GNU tar, because other programs use it for all errors.
   if (code !== 0 && !(code === FILES_CHANGED && run('tar', '-cf/dev/null', '--anchored', '-T/dev/null') === 0))
     throw new Error('tar could not read all files.');
 }
@@ -39,13 +39,13 @@ function restore(directory: string, options: readonly string[]): void {
     throw unchanged('The volume has files. To delete them in favour of those of the archive, add -replace.');
   const stage = join(directory, STAGE);
   const [fresh, old] = [join(stage, 'new'), join(stage, 'old')];
-  // A signal still ends tar, but not the exchange of the files.
+  // A signal still ends tar, but must not interrupt the swap of the files.
   for (const signal of ['SIGHUP', 'SIGINT', 'SIGTERM']) process.on(signal, () => undefined);
   remove(stage);
   for (const path of [fresh, old]) mkdirSync(path, { recursive: true });
   const isUnpacked = run('tar', '-xzpf-', '-C', fresh, '--no-same-owner', '--warning=no-timestamp') === 0;
   chmodSync(fresh, 0o700);
-  // tar takes a short text for an empty archive.
+  // An empty result is suspect, because tar treats a short text file as an empty archive.
   if (!isUnpacked || (!options.includes('saved') && namesIn(fresh).length === 0) || run('sync', '-f', fresh) !== 0) {
     remove(stage);
     throw unchanged('The archive could not be unpacked. The volume is unchanged.');
@@ -74,7 +74,7 @@ function moveAll(from: string, to: string): void {
   for (const name of namesIn(from)) {
     const within = (directory: string): Buffer => Buffer.concat([Buffer.from(`${directory}/`), name]);
     const stats = lstatSync(within(from));
-    // A directory must be writable to get another parent.
+    // A directory must be writable to be moved to another parent.
     const isLocked = stats.isDirectory() && (stats.mode & 0o200) === 0;
     if (isLocked) chmodSync(within(from), 0o700);
     renameSync(within(from), within(to));
@@ -89,7 +89,7 @@ function remove(path: string): void {
 }
 
 function run(program: string, ...args: readonly string[]): number | null {
-  // The values of the app could hold options for these programs.
+  // The app's environment is not passed on, because its values could hold options for these programs.
   const { status, error } = spawnSync(program, args, {
     stdio: 'inherit',
     env: { PATH: '/usr/local/bin:/usr/bin:/bin' },

@@ -1,7 +1,4 @@
-/**
- * What the command line uses. Not a public API.
- * @packageDocumentation
- */
+/** The internals that the command line uses. This is not a public API. @packageDocumentation */
 export { applyAppPolicy, warnAboutOtherPolicies } from '../access/app-policy.js';
 export { checkPlan } from '../apply/apply-plan.js';
 export { awaitPlacement } from '../apply/await-rollout.js';

@@ -11,11 +11,11 @@ export const NODE_DIRECTORY = 'local/node';
 /** The hashed assets of earlier releases, each in a directory of its own. */
 export const PREVIOUS_DIRECTORY = 'local/previous';
 
-/** The path at which a task sees something below `local`. */
+/** Returns the path at which a task sees a file below `local`. */
 export const inTask = (...parts: readonly string[]): string =>
   posix.join('${NOMAD_TASK_DIR}', posix.relative('local', posix.join(...parts)));
 
-/** The files of the project, without the helper and those of earlier releases. */
+/** Returns the artifacts with the project's files, without the helper and the files of earlier releases. */
 export const codeOf = ({ artifacts }: Pick<Runtime, 'artifacts'>): readonly Artifact[] =>
   artifacts.filter(({ destination }) => destination === APP_DIRECTORY);
 
@@ -44,7 +44,10 @@ export function constraintsOf({ isolation, platform, libc, abi }: Runtime): read
 
 export const VOLUME_ACCESS = { AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
 
-/** The volumes and the task of a group. @param variable - the path from which it reads the stored values */
+/**
+ * Builds the volumes and the task of a group.
+ * @param variable - the path from which the task reads the stored values
+ */
 export function taskFields(
   runtime: Runtime,
   command: TaskCommand,

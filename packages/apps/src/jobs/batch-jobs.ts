@@ -1,4 +1,4 @@
-// The jobs of an app besides its service. The helper runs their commands in a shell.
+// This module builds the jobs of an app besides its service. The helper runs their commands in a shell.
 import type { JobInput, TaskInput } from '@steppe/api';
 import { APP_META, COMMAND_PART, CRON_PREFIX, partId, STEP_PART } from '@steppe/domain/apps/internal';
 import { posix } from 'node:path';
@@ -17,19 +17,19 @@ import {
   taskFields,
 } from './app-runtime.js';
 
-/** The helper as tasks get it. */
+/** The uploaded helper. */
 export interface ShippedHelper {
   readonly source: string;
-  /** Relative to the root of its upload. */
+  /** The helper's entry point, relative to the root of its upload. */
   readonly module: string;
 }
 
-/** For a release whose tasks do not need it. */
+/** The placeholder for a release whose tasks do not need the helper. */
 export const NO_HELPER: ShippedHelper = { source: '', module: '' };
 
 export interface BatchJob {
   readonly id: string;
-  /** The path of its copy of the stored values. */
+  /** The path of the variable with the job's copy of the stored values. */
   readonly variable: string;
   readonly job: JobInput;
 }
@@ -37,7 +37,10 @@ export interface BatchJob {
 /** The memory of the helper's own process. */
 const HELPER_MEMORY_MB = 64;
 
-/** The arguments with which the helper runs a line. The node would replace the references in it. */
+/**
+ * Builds the arguments with which the helper runs a shell line. The line is escaped, because the node would interpolate
+ * the references in it.
+ */
 export const shellArgs = (line: string): readonly string[] => ['shell', line.replaceAll(/[%$]/g, encodeURIComponent)];
 
 export const releaseJob = (
@@ -70,10 +73,13 @@ export const oneOffJob = (runtime: Runtime, helper: ShippedHelper): BatchJob =>
     meta: { [APP_META.memory]: `${runtime.memory}` },
   });
 
-/** The most that the job of a compilation can return. */
+/** The largest output that a compile job can return. */
 export const COMPILE_OUTPUT_MB = 128;
 
-/** It gets all artifacts of `runtime`, but neither values nor volumes. `directory` is that of the package in `local/sources`. */
+/**
+ * Builds a compile job. It gets all artifacts of `runtime`, but neither values nor volumes. `directory` is the
+ * package's directory in `local/sources`.
+ */
 export const compileJob = (
   runtime: Runtime,
   helper: ShippedHelper,
@@ -105,7 +111,7 @@ interface Part {
   readonly meta?: Strings;
   /** The time limit, as a duration. By default there is none. */
   readonly timeout?: string | undefined;
-  /** Default: the code and the Node.js of the app. */
+  /** The job's artifacts. The default is the code and the Node.js of the app. */
   readonly files?: readonly Artifact[];
   readonly logs?: TaskInput;
 }

@@ -10,6 +10,9 @@ import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '
 import { CHECK_TIMEOUT_MS, MIN_HEALTHY_MS } from '../record/settings.js';
 import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';
 
+const CHECK_INTERVAL_MS = 2_000;
+/** The time for clients to notice that an instance is deregistered, and for open requests to end. */
+const SHUTDOWN_DELAY_MS = 5_000;
 const RESTARTS: TaskGroupInput = {
   RestartPolicy: { Attempts: 2, Interval: nanoseconds(60_000), Delay: nanoseconds(1_000) },
   ReschedulePolicy: { Delay: nanoseconds(5_000), MaxDelay: nanoseconds(60_000) },
@@ -94,7 +97,7 @@ function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): Ta
   const check = {
     ...(checkPath === '' ? { Type: 'tcp' } : { Type: 'http', Path: checkPath }),
     TaskName: APP_TASK,
-    Interval: nanoseconds(2_000),
+    Interval: nanoseconds(CHECK_INTERVAL_MS),
     Timeout: nanoseconds(checkTimeoutMs ?? CHECK_TIMEOUT_MS),
     Header: domain === undefined ? null : proxyHeaders(domain),
   };
@@ -108,7 +111,7 @@ function webFields({ runtime: { name, scope }, settings, domains }: AppSpec): Ta
   };
   return {
     Meta: Object.keys(meta).length === 0 ? null : meta,
-    ShutdownDelay: nanoseconds(5_000),
+    ShutdownDelay: nanoseconds(SHUTDOWN_DELAY_MS),
     Update: updateOf(settings, hasCanary),
     ...RESTARTS,
     Networks: [

@@ -1,4 +1,4 @@
-// The Node.js of an app is an upload of its releases, so nodes need no access to a mirror.
+// An app's own Node.js is uploaded with its releases, so nodes need no access to a mirror.
 import type { NodeListStub } from '@steppe/api';
 import type { Environment } from '@steppe/runtime/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
@@ -37,7 +37,7 @@ export interface OwnNode {
   readonly systems: readonly [NodeSystem, ...NodeSystem[]];
   /** The name of the upload with this Node.js. */
   readonly name: string;
-  /** Or the source of an upload that the app has. */
+  /** The files to upload, or the source of an upload that the app already has. */
   readonly files: FileTree | string;
   readHeaders(): Promise<FileTree>;
 }
@@ -61,7 +61,7 @@ interface VersionRequirement {
 const SUPPORTED = '^20.12 || >=22';
 const OLDEST_GLIBC = 28;
 const ARCHIVE_CPUS: Readonly<Record<string, string>> = { amd64: 'x64', arm: 'armv7l', 386: 'x86' };
-/** Every instance unpacks these, so npm, the headers and the manual are left out. */
+/** Every instance unpacks the archive, so npm, the headers and the manual are left out. */
 const isNeeded = (name: string): boolean => /^(?:bin\/node$|LICENSE$|lib\/(?!node_modules\/))/.test(name);
 
 const attributeOf = ({ Drivers }: NodeListStub, name: string): string | undefined =>
@@ -69,7 +69,11 @@ const attributeOf = ({ Drivers }: NodeListStub, name: string): string | undefine
 
 const allows = (range: string, version: string): boolean => satisfies(version, range, { includePrerelease: true });
 
-/** @returns `undefined` for the Node.js of the nodes @throws APP_DOWNLOAD_FAILED, APP_REFUSED, APP_SETTING_INVALID */
+/**
+ * Chooses the Node.js that runs an app.
+ * @returns `undefined` if the app uses the nodes' Node.js
+ * @throws APP_DOWNLOAD_FAILED, APP_REFUSED, APP_SETTING_INVALID
+ */
 export async function chooseNode(
   session: Session,
   choice: Choice,
@@ -145,7 +149,7 @@ async function readRequirements(
   ].filter((wish) => wish.range !== '' && validRange(wish.range) !== null);
 }
 
-/** If they contradict each other, the first decides. */
+/** Intersects the required ranges. If they contradict each other, the first one wins. */
 function commonRange(requirements: readonly VersionRequirement[]): string {
   const [first = '', second] = requirements.map(({ range }) => range);
   if (second === undefined || !intersects(first, second)) return first;

@@ -14,7 +14,11 @@ interface Choice {
 
 const LIST = '`steppe app releases` lists them';
 
-/** @param to - a version or a tag @throws APP_REFUSED */
+/**
+ * Chooses the job version to revert to.
+ * @param to - a version or a tag
+ * @throws APP_REFUSED
+ */
 export function chooseRevert(app: DeployedApp, to: number | string | undefined, keepsValues: boolean): Choice {
   const { job, record, versions } = app;
   const [newest, previous] = record.Releases;
@@ -77,7 +81,7 @@ const hasKeptValues = (app: DeployedApp, release: AppRelease): boolean =>
 
 const withoutValues = (job: Job): Job => ({ ...job, ...withValues(job, {}) }) as Job;
 
-/** The newest deployed release that differs from the current one, and from which no user has gone back since. */
+/** Finds the newest deployed release that differs from the current one, and that no user has reverted since. */
 function lastGoodRelease(app: DeployedApp, keepsValues: boolean): number | undefined {
   const { job, record, versions } = app;
   const releases = record.Releases;

@@ -30,7 +30,7 @@ export function describeChanges(before: AppSpec | undefined, after: AppSpec): re
 export const describeValues = (before: Strings, after: Strings): readonly string[] =>
   describeSets('Values', before, after);
 
-/** A deployment of the same files and settings changes only values. */
+/** Classifies a release. A deployment with the same files and settings counts as a change of values. */
 export function kindOf(before: AppSpec | undefined, after: AppSpec): AppRelease['Kind'] {
   const values = before === undefined ? [] : describeValues(before.runtime.storedKeys, after.runtime.storedKeys);
   return values.length > 0 && describeChanges(before, after).length === values.length ? 'values' : 'code';

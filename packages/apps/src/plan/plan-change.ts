@@ -94,13 +94,13 @@ function draftOf(app: AppState, change: Change): Draft {
 }
 
 function draftCode(app: AppState, build: ProjectBuild, allowsNewVolumes: boolean): Draft {
-  // Its settings and its pages have what was read then.
+  // A build depends on the state that it has read, which is in its settings and its built pages.
   if (build.app !== app)
     throw appError('APP_SETTING_INVALID', 'A build must be planned with the app that it was built for');
   const before = currentKeys(app);
   const { keys, items } = build.values === undefined ? { keys: before, items: {} } : assignItems(app, build.values());
   const { spec, job } = releaseOf(build, keys);
-  // Only a recorded specification has all that the job consists of.
+  // Without a recorded specification, the job may have parts that this deployment does not know.
   const isRewritten = app.spec !== undefined && app.record.Releases[0]?.Spec === null;
   const compiled = new Set(build.compiling?.compilations.map(({ module }) => module.name));
   const { replaces } = build;
@@ -158,7 +158,7 @@ function draftValues(app: AppState, set: Values, unset: readonly string[]): Draf
     return { action: { type: 'initial-values', keys, items }, changes: describeValues(before, keys), warnings, remark };
   }
   requireProcesses(job);
-  // Otherwise this may repeat a command that was interrupted, whose rollout is then awaited.
+  // If the job is not stable yet, this may repeat an interrupted command, so its rollout is awaited.
   if (changed.length === 0 && (job.Stable || job.Stop))
     return { action: { type: 'none' }, warnings, remark: 'The app has these values already.' };
   const copy = changed.length === 0 ? job : withValues(job, keys);
@@ -184,7 +184,7 @@ function embeddedValueWarnings(spec: AppSpec | undefined, changed: readonly stri
 function draftRevert(app: DeployedApp, to: number | string | undefined, choice: boolean | undefined): Draft {
   const [terms, keepsValues] = [TERMS[app.caller], choice === true];
   const { version, remark } = chooseRevert(app, to, keepsValues);
-  // A named version is what `job history` shows, with its counts. Otherwise, going back must not undo a scaling.
+  // A named version gets its own counts, as `job history` shows them. Other reverts must not undo a scaling.
   const counts =
     keepsValues || to === undefined ? app.spec.processes.map(({ name, count }) => [name, count] as const) : [];
   const job = { ...withCounts(version, new Map(counts)), Stop: app.record.KeepStopped };
@@ -244,7 +244,9 @@ function draftScale({ job, spec, record }: DeployedApp, counts: Readonly<Record<
   };
 }
 
-/** A new version replaces the instances as an update does, behind a canary and without the command. */
+/**
+ * Restarts by a new job version, so that the servers replace the instances as in an update, even if the command ends.
+ */
 function draftRestart({ job, spec, readAtMs, caller }: DeployedApp): Draft {
   if (job.Stop) throw appError('APP_REFUSED', `The app is stopped. ${TERMS[caller].start} starts it.`);
   const names = spec.processes.filter(({ count }) => count > 0).map(({ name }) => name);

@@ -19,13 +19,13 @@ export type ChangeOf<Built> =
   | { readonly kind: 'restart' | 'start' | 'stop' };
 
 export interface Plan {
-  /** One line for each difference. They name values, and never show them. */
+  /** One line for each difference. The lines name values, but never show them. */
   readonly changes: readonly string[];
   readonly warnings: readonly string[];
 }
 
 export interface FullPlan extends Plan {
-  /** The state that it starts from. */
+  /** The state of the app that the plan is based on. */
   readonly app: AppState;
   readonly action: Action;
   /** Tells the user what was chosen, or why there is nothing to do. */

@@ -83,11 +83,12 @@ function specOfBuild(build: ProjectBuild, storedKeys: Strings): AppSpec {
       memory,
       heartbeat,
     });
-  // A job needs a group, and the cron tasks follow the versions of this job.
+  // An app without processes gets an idle group, because a job needs one, and the cron tasks follow this job's
+  // versions.
   if (processes.length === 0)
     processes.push({ ...shellLaunch(layout, 'true'), name: IDLE_GROUP, count: 0, cpu, memory, heartbeat });
 
-  // The helper has no function to call.
+  // The helper always runs as a program, because it exports no function.
   const withRun = (each: Process): Process => ({
     ...each,
     run: run && (each.module === layout.helper ? 'program' : run),

@@ -28,14 +28,14 @@ export interface Worker {
 /** Everything that an app runs. */
 export interface AppCommands {
   readonly hasWeb: boolean;
-  /** `undefined` if the project has no command for its web process. */
+  /** The command of the web process, or `undefined` if the project has none. */
   readonly start: Start | undefined;
   readonly framework: Framework | undefined;
   /** With `false`, the workspace dependencies are not built either. */
   readonly build: BuildCommand | false | undefined;
-  /** These matter only if the build is not skipped. */
+  /** These warnings matter only if the build is not skipped. */
   readonly buildWarnings: readonly string[];
-  /** What runs on this machine after the build. */
+  /** The steps that run on this machine after the build. */
   readonly buildSteps: readonly Step[];
   /** The lines of the pre-deploy step. */
   readonly release: readonly string[];
@@ -54,15 +54,15 @@ interface Choice {
 /** Combines the settings, the `Procfile` and the start script, in this order. */
 export function readCommands(project: Package, settings: PackageSettings, { hasEntry }: Choice): AppCommands {
   const procfile = readProcfile(project.directory, settings.procfile);
-  const { web: ofProcfile, release: releaseOfProcfile, ...others } = procfile.commands;
+  const { web: procfileWeb, release: procfileRelease, ...others } = procfile.commands;
   // As on Heroku, the start script is the web process, unless the Procfile runs it as a worker.
   const script = readStart(project)?.steps.at(-1)?.text;
   const isWorkerOnly = Object.values(others).some(
     (line) => script === undefined || readLine(project, line).at(-1)?.text === script,
   );
   const isBuiltApp = script === undefined && findFramework(project) !== undefined;
-  const { web = ofProcfile ?? (isWorkerOnly && !hasEntry && !isBuiltApp ? false : undefined) } = settings;
-  const { release = releaseOfProcfile, cron = {} } = settings;
+  const { web = procfileWeb ?? (isWorkerOnly && !hasEntry && !isBuiltApp ? false : undefined) } = settings;
+  const { release = procfileRelease, cron = {} } = settings;
   const processes = { ...others, ...settings.processes };
   if ('web' in processes)
     throw appError(
@@ -90,7 +90,7 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
     (mayBeSite ? findSiteBuilder(project, last, stepsOfBuild(project, named)) : undefined) ?? findFramework(project);
   const build = named ?? framework?.build;
   const built = stepsOfBuild(project, build);
-  // What precedes a development server may be meant for development, such as the reset of a database.
+  // Steps before a development server are skipped, because they may be meant for development, like a database reset.
   const isSkipped = hasEntry || (last !== undefined && isForDevelopment(framework, last));
   const earlier = sortEarlierSteps(project, start, { ...settings, release }, { built, isSkipped });
   const all = [...lines, ...earlier.release];
@@ -105,7 +105,7 @@ export function readCommands(project: Package, settings: PackageSettings, { hasE
         ? buildScriptWarnings(project, running, named !== undefined)
         : buildSettingWarnings(project, settings.build),
     buildSteps: earlier.buildSteps,
-    // An operator in one line must not apply to the lines before it.
+    // A line with an operator gets parentheses, so that the operator does not apply to the lines before it.
     release: all.map((line) => (all.length > 1 && /[|;]/.test(line) ? `(${line})` : line)),
     releaseTimeout: settings.releaseTimeout,
     workers,
@@ -166,7 +166,7 @@ function sortEarlierSteps(
   return { buildSteps: local, release: remote.map(lineOf), warnings: unknown.length === 0 ? [] : [warning] };
 }
 
-/** A step as a line that needs nothing of its script. */
+/** Turns a step into a self-contained shell line, with the variables and the directory of its script. */
 function lineOf({ text, directory, env }: Step): string {
   const inherited = Object.entries(env).filter(([name]) => !text.includes(`${name}=`));
   const setUp = [

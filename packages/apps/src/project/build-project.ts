@@ -245,7 +245,10 @@ async function choosePrivatePort(
   return isServed || undefined;
 }
 
-/** A module that no command starts may be written for the node driver, and rely on the call of its default export. */
+/**
+ * Whether the entry point is a plain program. A module that no command starts may instead be written for the node
+ * driver, and expect its default export to be called.
+ */
 const isProgram = ({ entry }: PackagedApp, start: Start | undefined): boolean =>
   entry === undefined ||
   entry.isSite ||

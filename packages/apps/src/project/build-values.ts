@@ -4,7 +4,10 @@ import type { Report } from '../events.js';
 import type { Framework } from './frameworks.js';
 import { isEmbedded } from './value-warnings.js';
 
-/** These would make this machine run other code, or send its requests elsewhere. No such list is complete, hence `buildEnv`. */
+/**
+ * These variables would make this machine run other code, or send its requests elsewhere. No such list is complete, so
+ * a build gets only the values that `buildEnv` allows.
+ */
 const TOOL_VARIABLES = [
   /^(?:PATH|HOME|SHELL|ENV|IFS|CDPATH|PS4|SHELLOPTS|COMSPEC|PATHEXT|TMPDIR|TE?MP|PORT|CC|CXX|PREFIX|ZDOTDIR)$/i,
   /^(?:TAR_OPTIONS|ZIPOPT|MAKEFILES|(?:MAKE|GNUMAKE|GO|RUST|C|CXX|CPP|LD)FLAGS|RUBYOPT|RUBYLIB|GCONV_PATH|WGETRC|CURL_HOME)$/i,

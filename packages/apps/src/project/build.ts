@@ -42,7 +42,7 @@ export async function runBuilds(
   // Windows spells it `Path`, and a copy of the environment no longer ignores the case.
   const path = environment['PATH'] ?? environment['Path'] ?? '';
   const preferred = findPackageManager(project);
-  // npm can run the scripts of their installations too.
+  // If Yarn or Bun is missing, npm is used, which can run scripts in their installations too.
   const isAbsent =
     /^(?:yarn|bun)$/.test(preferred) &&
     !path

@@ -5,6 +5,7 @@ import { LINEAGE, type Lineage } from '../record/app-spec.js';
 
 const GIT_TIMEOUT_MS = 5_000;
 const MAX_ANCESTORS = 50;
+const ABBREVIATED_LENGTH = 12;
 /** The recorded commit is untrusted input, so only text that matches this pattern is passed to Git or printed. */
 const COMMIT = /^([\da-f]{7,64})(\+changes)?$/;
 
@@ -30,7 +31,10 @@ const gitIn =
     );
   };
 
-/** The commit of a project, with `+changes` if its tracked files differ from it; empty if it is unknown. */
+/**
+ * Reads the commit of a project, with `+changes` if its tracked files differ from it. The result is empty if the commit
+ * is unknown.
+ */
 export async function readCommit(cwd: string, env: Environment): Promise<string> {
   const git = gitIn(cwd, env);
   const commit = await git('rev-parse', '--verify', 'HEAD');
@@ -51,7 +55,7 @@ export async function readLineage(cwd: string, env: Environment): Promise<Lineag
   return { time, ancestors: [...new Set([...parents, ...others].filter(Boolean).map(abbreviate))] };
 }
 
-const abbreviate = (commit: string): string => commit.slice(0, 12);
+const abbreviate = (commit: string): string => commit.slice(0, ABBREVIATED_LENGTH);
 
 const currentRelease = ({ Releases }: App): AppRelease | undefined =>
   Releases.find(({ Outcome }) => Outcome === 'deployed' || Outcome === 'pending');

@@ -17,7 +17,7 @@ import {
 import { findPackage } from './packages.js';
 import { readLine, readScript, type Step } from './start-script.js';
 
-/** What answers the requests of an app. */
+/** The module or site that answers the requests of an app. */
 export interface EntryPoint extends NodeCommand {
   /** Whether `module` is the `index.html` of a site without a server. */
   readonly isSite: boolean;
@@ -29,9 +29,9 @@ export interface EntryPoint extends NodeCommand {
 
 /** The command that starts an app. */
 export interface Start {
-  /** Where it is written, for messages. */
+  /** Where the command is written, for messages. */
   readonly subject: string;
-  /** The last one keeps running. */
+  /** The steps of the command, of which the last one keeps running. */
   readonly steps: readonly Step[];
 }
 
@@ -60,7 +60,10 @@ export function isForDevelopment(framework: Framework | undefined, step: Step): 
   return isLauncher(framework, step) && (!/^(?:start|preview)$/.test(action) || program === 'react-scripts');
 }
 
-/** `npm init` writes a `main` whether or not that file exists, and takes the configuration of Eleventy for it. */
+/**
+ * Lists the candidates for the main module. `npm init` writes a `main` even if that file does not exist, and may choose
+ * Eleventy's configuration as one.
+ */
 const mainFiles = ({ manifest }: Package): readonly string[] =>
   [manifest.main, ...DEFAULT_FILES].filter((file) => !/^(?:$|\.eleventy\.|eleventy\.config\.)/.test(file));
 
@@ -104,7 +107,7 @@ export function findEntryPoint(
 }
 
 function givenEntry({ directory }: Package, path: string, terms: Terms): EntryPoint {
-  // The release remembers it, also for colleagues who do not use Windows.
+  // Backslashes are replaced, because the release stores the path, also for colleagues who do not use Windows.
   const given = path.replaceAll('\\', '/');
   const site = findFile(directory, given) === undefined ? findSite(directory, [given]) : undefined;
   if (site !== undefined && dirname(site.module) === directory)

@@ -9,7 +9,7 @@ export interface LocalData {
   readonly kind: 'database' | 'credentials';
 }
 
-/** Most files of a project are of these kinds, and need not be opened. */
+/** Most files of a project have these extensions, and need not be opened to rule out a database. */
 const NO_DATABASE = /\.(?:[cm]?[jt]sx?|map|json|css|html|md|svg|png|jpe?g|webp|woff2?)$/;
 /** The headers of SQLite, DuckDB and Redis. */
 const DATABASE_HEADER = /^(?:SQLite format 3\0|[^]{8}DUCK|REDIS\d{4})/;
@@ -24,7 +24,7 @@ export function findLocalData(entries: readonly TreeEntry[]): readonly LocalData
   });
 }
 
-/** Whether a path is that data, a file in it, or one of its journals. */
+/** Whether a path is the database or credential itself, a file inside it, or one of its journals. */
 export const belongsTo = ({ path: data }: LocalData, path: string): boolean =>
   path.startsWith(data) && (path.replace(JOURNAL, '') === data || /^[\\/]/.test(path.slice(data.length)));
 

@@ -50,7 +50,7 @@ const CRON_TASK = v.strictObject(
 );
 export const CRON_TASKS = v.record(NAME, CRON_TASK, OBJECT);
 
-const OF_TARGET = {
+const TARGET_SETTINGS = {
   name: setting(TEXT, 'The name of the app. The default is the name of the package, followed by that of the target.'),
   namespace: setting(TEXT, 'The namespace of the app.'),
   domain: setting(
@@ -114,12 +114,12 @@ const OF_TARGET = {
   entry: setting(TEXT, 'The module to run, or the directory of a site.'),
   legacy: setting(FLAG, 'No longer a setting: true is refused, and false has no effect.'),
 };
-const TARGET = v.strictObject(OF_TARGET, OBJECT);
+const TARGET = v.strictObject(TARGET_SETTINGS, OBJECT);
 
 /** The key `steppe` of `package.json`. */
 export const PACKAGE_SETTINGS = v.strictObject(
   {
-    ...OF_TARGET,
+    ...TARGET_SETTINGS,
     targets: setting(v.record(NAME, TARGET, OBJECT), 'Other deployments of the project, such as staging, for -target.'),
   },
   OBJECT,
@@ -139,7 +139,7 @@ export function readPackageSettings(project: Package, target: string | undefined
   throw appError('APP_SETTING_INVALID', `package.json has no target "${target}" under steppe.targets; it has ${known}`);
 }
 
-/** The file, and all that is wrong with its settings. */
+/** Describes everything that is wrong with the settings in a `package.json`. */
 function settingsProblem({ directory, manifest: { steppe = {} } }: Package): string | undefined {
   const result = v.safeParse(PACKAGE_SETTINGS, steppe);
   const problems = new Set([
@@ -155,7 +155,7 @@ function settingsProblem({ directory, manifest: { steppe = {} } }: Package): str
 export const targetsOf = ({ manifest: { steppe } }: Package): readonly string[] =>
   isObject(steppe) && isObject(steppe['targets']) ? Object.keys(steppe['targets']) : [];
 
-/** The schema would take a list for an object with numbered keys. */
+/** Finds lists where objects are expected. The schema would accept them as objects with numbered keys. */
 function findLists(value: unknown, path: string): readonly string[] {
   if (Array.isArray(value)) return [`${path} ${OBJECT}`];
   if (!isObject(value)) return [];

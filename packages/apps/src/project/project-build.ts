@@ -23,7 +23,7 @@ interface BuildChoices {
   readonly replacesValues?: boolean | undefined;
   /** Whether the project's commit may be older than the deployed one. */
   readonly allowsOlder?: boolean | undefined;
-  /** The file of these values, which no release may include. */
+  /** The file from which `values` were read. No release may include it. */
   readonly valuesFile?: string | undefined;
   /** The environment of the build scripts. */
   readonly environment: Environment;
@@ -36,7 +36,7 @@ interface BuildChoices {
   readonly isStaged?: boolean;
   /** Whether no agent answers. */
   readonly isOffline?: boolean;
-  /** Names the program that packs, so that it can keep the digests of dependencies. */
+  /** Identifies the program that packs the files, so that it can cache the digests of dependencies. */
   readonly cacheKey?: string;
 }
 
@@ -58,7 +58,7 @@ export interface ProjectBuild
   extends ShippedFiles,
     Pick<Runtime, 'scope' | 'isolation'>,
     Pick<AppSpec, 'domains' | 'entry' | 'target' | 'lineage' | 'givenNames'> {
-  /** The state that it was built for. */
+  /** The state of the app that the build is based on. */
   readonly app: AppState;
   readonly project: Package;
   readonly framework: Framework | undefined;
@@ -70,11 +70,13 @@ export interface ProjectBuild
   readonly placement: Placement;
   /** The sources of the modules that a node has compiled. */
   readonly compiled: readonly string[];
-  /** What no earlier release has had compiled. */
+  /** The modules that still have to be compiled, because no earlier release has them. */
   readonly compiling: Compiling | undefined;
   /** Warnings that the app may fail although it is healthy. The outcome repeats them. */
   readonly caveats: readonly string[];
-  /** Empty for the Node.js of the nodes; missing if the version follows `engines` and `.nvmrc`. */
+  /**
+   * The setting `node`. It is empty for the nodes' Node.js, and missing if the version follows `engines` and `.nvmrc`.
+   */
   readonly nodeSetting: string | undefined;
   /** The wildcard address of the nodes. */
   readonly host: string;

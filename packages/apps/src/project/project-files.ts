@@ -5,7 +5,7 @@ import { readIgnoreFile, readWanted } from './ignore-file.js';
 import { belongsTo, findLocalData, type LocalData } from './local-data.js';
 
 export const STAGING = '.steppe-release';
-/** `steppe profile` saves these in the current directory. */
+/** `steppe profile` saves files with these names in the current directory. */
 const PROFILE = /^steppe-(?:cpu|heap)-\d{8}-\d+\./;
 /** Yarn's copies of the packages and of itself. */
 const YARN_FILES = /[\\/]\.yarn[\\/](?:cache|unplugged|releases|install-state\.gz)$/;

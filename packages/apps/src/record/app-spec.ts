@@ -13,19 +13,19 @@ const RUNTIME = v.object({
   /** The `region` and `namespace`, if the user has chosen them. */
   scope: STRINGS,
   isolation: v.string(),
-  /** Such as `linux/amd64`; missing for any. */
+  /** The platform, such as `linux/amd64`. It is missing if the app runs on any. */
   platform: v.optional(v.string()),
-  /** What the attribute `driver.node.libc` must contain. */
+  /** A pattern that the node attribute `driver.node.libc` must match. */
   libc: v.optional(v.string()),
-  /** What the attribute `driver.node.modules` must be. */
+  /** The value that the node attribute `driver.node.modules` must have. */
   abi: v.optional(v.string()),
-  /** The exact version of the app's own Node.js; missing for that of the nodes. */
+  /** The exact version of the app's own Node.js. It is missing if the app uses the nodes' Node.js. */
   node: v.optional(v.string()),
   artifacts: listOf(MOUNT),
   /** The working directory of commands, as the task sees it. */
   workDir: v.string(),
   env: STRINGS,
-  /** For each further environment variable, the key of its item. */
+  /** Maps the name of each stored value to the key of its item. */
   storedKeys: STRINGS,
   volumes: listOf(MOUNT),
   stopTimeoutMs: v.number(),
@@ -33,7 +33,7 @@ const RUNTIME = v.object({
 });
 
 const COMMAND = v.object({
-  /** Relative to the task's directory. */
+  /** The module's path, relative to the task's directory. */
   module: v.string(),
   args: listOf(v.string()),
   env: STRINGS,
@@ -93,16 +93,16 @@ export const APP_SPEC = v.object({
 export type Strings = Readonly<Record<string, string>>;
 export type AppSpec = Readonly<v.InferOutput<typeof APP_SPEC>>;
 export type Lineage = Readonly<v.InferOutput<typeof LINEAGE>>;
-/** What all tasks of a release share. */
+/** The settings that all tasks of a release share. */
 export type Runtime = Readonly<v.InferOutput<typeof RUNTIME>>;
-/** What differs between them. */
+/** The settings that differ between the tasks of a release. */
 export type TaskCommand = Readonly<v.InferOutput<typeof COMMAND>>;
 /** A command that keeps running. `web` gets a port and a service. */
 export type Process = Readonly<v.InferOutput<typeof PROCESS>>;
 /** How the processes are checked and updated. */
 export type ServiceSettings = Readonly<v.InferOutput<typeof SETTINGS>>;
 export type Artifact = Readonly<v.InferOutput<typeof MOUNT>>;
-/** Its source is the name of a host volume. */
+/** The source of a mount is the name of a host volume. */
 export type VolumeMount = Artifact;
 
 export const processNamed = (spec: AppSpec | undefined, name: string): Process | undefined =>

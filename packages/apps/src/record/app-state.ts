@@ -4,17 +4,17 @@ import { appError } from '../errors.js';
 import { TERMS, type Caller } from '../terms.js';
 import type { AppSpec } from './app-spec.js';
 
-/** What the region has of an app. Plans need nothing else. */
+/** Everything that the region stores about an app. Plans need nothing else. */
 export interface AppState {
   readonly name: string;
   readonly namespace: string;
-  /** Has no releases before the first deployment. */
+  /** The app's record, which has no releases before the first deployment. */
   readonly record: App;
   /** Decides whether messages name flags or options. */
   readonly caller: Caller;
-  /** The job of that name, even if it is no app. */
+  /** The job with the app's name, even if it is not an app. */
   readonly job: Job | undefined;
-  /** Its versions, newest first. */
+  /** The job's versions, newest first. */
   readonly versions: readonly Job[];
   /**
    * Whether the last rollout or pre-deploy step has failed. The servers then record a release even if nothing changes.
@@ -24,14 +24,14 @@ export interface AppState {
   readonly spec: AppSpec | undefined;
   /** The stored values of all releases, by their keys; `undefined` if the token may not read them. */
   readonly items: Readonly<Record<string, Secret>> | undefined;
-  /** The host volumes that have a name of the app; `undefined` if the token may not list them. */
+  /** The host volumes whose names belong to the app, or `undefined` if the token may not list them. */
   readonly volumes: readonly HostVolumeStub[] | undefined;
   readonly readAtMs: number;
 }
 
 export type DeployedApp = AppState & { readonly job: Job; readonly spec: AppSpec };
 
-/** An app of which nothing is known. */
+/** Returns the state of an app that does not exist. */
 export const absentApp = (namespace: string, { name, caller }: Pick<AppState, 'name' | 'caller'>): AppState => ({
   name,
   caller,
@@ -64,7 +64,7 @@ export const absentApp = (namespace: string, { name, caller }: Pick<AppState, 'n
 export const releaseAt = ({ Releases }: App, version: number): AppRelease | undefined =>
   Releases.find(({ Version }) => Version <= version);
 
-/** @throws APP_REFUSED if the job of that name is no app */
+/** @throws APP_REFUSED if a job has the app's name, and is not an app */
 export function requireNoOtherJob({ name, job, spec }: AppState): void {
   if (job === undefined || spec !== undefined) return;
   throw appError(

@@ -11,7 +11,7 @@ import { specOf } from './release-spec.js';
 export async function readAppState(client: ApiClient, wanted: Pick<AppState, 'name' | 'caller'>): Promise<AppState> {
   const { name } = wanted;
   const absent = absentApp(client.namespace, wanted);
-  // The job comes first, so that all else is at least as new as the index that a change enforces.
+  // The job is read first, so that everything else is at least as new as the index that a change enforces.
   const job = await readJob(client, name);
   const [record, history, variable, volumes] = await Promise.all([
     client.get('/v1/steppe/app/{name}', { name }).catch((error: unknown) => {

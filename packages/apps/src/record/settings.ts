@@ -7,16 +7,17 @@ import { processNamed, type AppSpec, type Runtime, type ServiceSettings } from '
 export const MIN_HEALTHY_MS = 5_000;
 export const STOP_TIMEOUT_MS = 30_000;
 export const CHECK_TIMEOUT_MS = 2_000;
+const HEALTHY_DEADLINE_MS = 60_000;
 const MINIMUMS = [
   ['count', 1],
   ['cpu', 1],
   ['memory', 64],
 ] as const;
 
-/** What lasts until a later deployment changes it. */
+/** The settings that an app keeps until a later deployment changes them. */
 export interface Settings extends ServiceSettings, Pick<Runtime, 'cpu' | 'memory' | 'stopTimeoutMs'> {
   readonly count: number;
-  /** `undefined` leaves the choice to the nodes' abilities. */
+  /** With `undefined`, the isolation depends on what the nodes support. */
   readonly isolation: string | undefined;
 }
 
@@ -52,7 +53,7 @@ export function checkSettings(chosen: PackageSettings, nameOf: Terms['setting'])
   );
 }
 
-/** Takes each setting that is not chosen from the current release. */
+/** Completes the chosen settings with those of the current release, and then with the defaults. */
 export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined): Settings {
   const { settings: old, runtime } = current ?? {};
   const web = processNamed(current, 'web');
@@ -65,7 +66,7 @@ export function settingsOf(chosen: PackageSettings, current: AppSpec | undefined
     port,
     tags: chosen.tags?.filter((tag) => tag !== '') ?? old?.tags ?? [],
     checkPath: chosen.checkPath ?? old?.checkPath ?? '',
-    healthyDeadlineMs: durationMs(chosen.healthyDeadline) ?? old?.healthyDeadlineMs ?? 60_000,
+    healthyDeadlineMs: durationMs(chosen.healthyDeadline) ?? old?.healthyDeadlineMs ?? HEALTHY_DEADLINE_MS,
     stopTimeoutMs: durationMs(chosen.stopTimeout) ?? runtime?.stopTimeoutMs ?? STOP_TIMEOUT_MS,
     heartbeat: chosen.heartbeat ?? old?.heartbeat ?? '10s',
     // A canary cannot share a node with the instance that has its static port.

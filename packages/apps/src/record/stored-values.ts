@@ -1,4 +1,5 @@
-// Each value is an item of the app's variable, whose key never gets another value. So every release keeps its own.
+// Each value is stored as an item of the app's variable. A key never gets another value, so every release keeps the
+// values that it had.
 import { splitStored, variablePath } from '@steppe/domain/apps/internal';
 import { Secret } from '@steppe/values';
 import { appError } from '../errors.js';
@@ -8,20 +9,20 @@ import { TERMS, type Terms } from '../terms.js';
 import type { Strings } from './app-spec.js';
 import { requireKnown, type AppState } from './app-state.js';
 
-/** An item's key is the name of the environment variable, and the time at which it got this value. */
+/** An item's key consists of the environment variable's name and the time at which it got this value. */
 export const ITEM_KEY = /^([\w.-]+)-(\d{13})$/;
 
 export type Values = ReadonlyMap<string, string>;
 export type Items = Readonly<Record<string, Secret>>;
 
-/** For each value that the app has now, the key of its item. */
+/** Maps the name of each current value to the key of its item. */
 export function currentKeys({ name, job, spec, record }: AppState): Strings {
   if (spec !== undefined) return spec.runtime.storedKeys;
   if (job === undefined)
     return Object.fromEntries(
       Object.entries(record.InitialValues).filter(([each, key]) => ITEM_KEY.exec(key)?.[1] === each),
     );
-  // A job file of the user's may have further tasks.
+  // All tasks are searched, because the user may have added others to an exported job.
   const tasks = job.TaskGroups?.flatMap(({ Tasks }) => Tasks ?? []) ?? [];
   return splitStored(tasks.find(({ Secrets }) => Secrets?.some(({ Path }) => Path === variablePath(name)))?.Env).keys;
 }
@@ -65,7 +66,10 @@ export function assignItems(app: AppState, values: Values): { readonly keys: Str
   };
 }
 
-/** The values with these keys; `undefined` if the token may not read them. @throws APP_REFUSED if the variable has lost some */
+/**
+ * Returns the values with these keys, or `undefined` if the token may not read them.
+ * @throws APP_REFUSED if the variable has lost some of them
+ */
 export function valuesAt({ name, items, caller }: AppState, keys: Strings): Values | undefined {
   if (items === undefined) return Object.keys(keys).length === 0 ? new Map() : undefined;
   const lost = Object.entries(keys).flatMap(([each, key]) => (Object.hasOwn(items, key) ? [] : each));

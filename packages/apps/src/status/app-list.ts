@@ -6,7 +6,7 @@ import { backupProblems, judgeApp, type AppHealth } from './app-health.js';
 import { backupRecordId, backupRecordOf } from './backup-record.js';
 import { checkDomains, withDomains } from './domain-health.js';
 
-/** As `app list -json` prints it. */
+/** An app as `app list -json` prints it. */
 type AppSummary = AppHealth & Pick<App, 'Name' | 'Namespace' | 'Stopped' | 'Serving' | 'Domains'>;
 
 const PARALLEL_CHECKS = 64;

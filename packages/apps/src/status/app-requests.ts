@@ -8,6 +8,7 @@ import { appError } from '../errors.js';
 import { readIngress } from '../ingress/ingress-status.js';
 import { requireKnown, type AppState } from '../record/app-state.js';
 
+const TRAFFIC_TIMEOUT_MS = 10_000;
 const NOT_RUNNING = 'the ingress is not running';
 
 /**
@@ -23,7 +24,7 @@ export async function readTraffic(
   if (RequestLog.AllocID === '') return { Traffic: null, TrafficProblem: NOT_RUNNING };
   try {
     const target = { id: RequestLog.AllocID, app: name };
-    const Traffic = await withDeadline({ clock: new SystemClock(), timeoutMs: 10_000 }, (signal) =>
+    const Traffic = await withDeadline({ clock: new SystemClock(), timeoutMs: TRAFFIC_TIMEOUT_MS }, (signal) =>
       client.get('/v1/steppe/client/ingress/{id}/traffic/{app}', target, { signal }),
     );
     return { Traffic, TrafficProblem: '' };

@@ -19,6 +19,7 @@ export interface DomainFinding {
   readonly health?: 'degraded' | 'unknown';
 }
 
+const PARALLEL_PROBES = 32;
 const PROBES = { askCertificate, isOrderWaiting };
 
 /** Checks the routes and certificates of an app's domains. Asking the ingress for each certificate can take seconds. */
@@ -30,7 +31,7 @@ export async function checkDomains(
   const { namespace, name, domains } = route;
   const isOverQuota = leavesOutDomains(ingress, namespace, name);
   const isUp = ingress.Namespaces.includes(namespace) && ingress.Address !== '';
-  const certificateFindings = await mapLimit(isUp ? domains : [], 32, (domain) =>
+  const certificateFindings = await mapLimit(isUp ? domains : [], PARALLEL_PROBES, (domain) =>
     checkCertificate(ingress.Address, domain, isOverQuota, probes),
   );
   return [

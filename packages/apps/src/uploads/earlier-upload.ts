@@ -31,7 +31,7 @@ export async function findUpload(
     .find((each) => each.source.endsWith(`/${name}.tar.gz`))?.source;
   if (source === undefined) return undefined;
   try {
-    // A region that was restored from a snapshot has lost the content.
+    // The content is requested, because a region that was restored from a snapshot has lost it.
     const { body } = await client.send('GET', pathOf(source), { signal });
     await readBody(body, 0, { truncate: true });
     return source;

@@ -27,16 +27,19 @@ import {
 const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
 const MAX_FORMER = 20;
-const OF_THE_SANDBOX = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
+const SANDBOX_PATHS = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
 
-/** @param volumes - the setting: absolute paths, directories of the project or `~`, by name */
+/**
+ * Plans the mounts of an app.
+ * @param volumes - the setting that maps each name to an absolute path, a directory of the project, or `~`
+ */
 export function planVolumes(app: AppState, volumes: Strings, project: string, isStaged: boolean): VolumePlan {
   const isPlain = app.namespace === 'default' || isStaged;
   const all = Object.entries(volumes).map(([name, given]) => {
     const path = posix.normalize(given).replace(/\/$/, '');
     if (name.includes('--'))
       throw appError('APP_REFUSED', `The name of the volume "${name}" cannot have two hyphens in a row.`);
-    if (OF_THE_SANDBOX.test(path))
+    if (SANDBOX_PATHS.test(path))
       throw appError(
         'APP_REFUSED',
         `The volume "${name}" cannot be at ${path}, which belongs to the sandbox. Use a path such as /data.`,
@@ -103,7 +106,7 @@ export async function ensureVolumes(
   const { client, report } = session;
   const sources = runtime.volumes.map(({ source }) => source);
   if (sources.length === 0) return [];
-  // A build can take minutes.
+  // The volumes are listed again, because the build may have taken minutes.
   let now = await withCurrentVolumes(client, app);
   const lost = sources.flatMap((source) => {
     const problem = volumeProblem(now, source);
@@ -111,7 +114,7 @@ export async function ensureVolumes(
       throw appError('APP_REFUSED', problemText(problem));
     return problem?.kind === 'unavailable' ? volumesNamed(now, source) : [];
   });
-  for (const volume of lost) await giveUp(session, volume);
+  for (const volume of lost) await abandonVolume(session, volume);
   now = await recordVolumes(client, { ...now, volumes: now.volumes?.filter((each) => !lost.includes(each)) }, sources);
   const absent = sources.filter((source) => volumesNamed(now, source).length === 0);
   if (absent.length === 0) return runtime.volumes;
@@ -158,7 +161,7 @@ export const withCurrentVolumes = async (client: ApiClient, app: AppState): Prom
   volumes: await withErrorPrefix('Error listing the volumes: ', () => listAppVolumes(client, volumePrefix(app.name))),
 });
 
-/** An entry without an ID lets the servers create that volume. */
+/** Stores the app's volumes in its record. An entry without an ID lets the servers create that volume. */
 async function recordVolumes(client: ApiClient, app: AppState, sources: readonly string[]): Promise<AppState> {
   const Volumes = [
     ...sources.map((Source) => {
@@ -172,8 +175,11 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
   return { ...app, record: { ...app.record, Volumes } };
 }
 
-/** Its node may return, and must not offer it then. With `force`, no file is deleted. */
-export async function giveUp(
+/**
+ * Deletes the registration of a lost volume, so that its node does not offer it if it returns. With `force`, no file is
+ * deleted.
+ */
+export async function abandonVolume(
   { client, report }: Session,
   { ID: id, Name, Namespace, NodeID }: HostVolumeStub,
 ): Promise<void> {
@@ -189,7 +195,7 @@ export async function giveUp(
   report({ type: 'notice', message });
 }
 
-/** A volume as a file for `steppe volume create`. */
+/** Prints a volume as a file for `steppe volume create`. */
 export const volumeText = (name: string, constraints: readonly Constraint[]): string =>
   `${[
     attributes({ name, type: 'host', plugin_id: 'mkdir' }),

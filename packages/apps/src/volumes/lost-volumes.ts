@@ -8,7 +8,7 @@ import type { Session } from '../events.js';
 import { constraintsOf } from '../jobs/app-runtime.js';
 import { readRecord, updateRecord } from '../record/app-record.js';
 import type { DeployedApp } from '../record/app-state.js';
-import { createVolume, giveUp, withCurrentVolumes } from './app-volumes.js';
+import { createVolume, abandonVolume, withCurrentVolumes } from './app-volumes.js';
 import { isUnrestored, volumeProblem } from './own-volumes.js';
 import { keyOf, volumesNamed } from './volume-names.js';
 
@@ -39,7 +39,7 @@ export async function replaceLostVolumes(session: Session, app: DeployedApp): Pr
   });
   const Volumes = [...entries, ...app.record.Volumes.filter(({ Source }) => !lost.includes(Source))];
   await updateRecord(client, app, { Volumes });
-  for (const volume of old) await giveUp(session, volume);
+  for (const volume of old) await abandonVolume(session, volume);
   let nodeId = app.volumes?.find(({ Name }) => sources.includes(Name) && !lost.includes(Name))?.NodeID;
   for (const name of lost) {
     nodeId = await createVolume(client, { name, constraints: constraintsOf(runtime), nodeId });

@@ -1,4 +1,4 @@
-// Whether the volumes that an app would start on are those that hold its data.
+// This module checks that the volumes on which an app would start are the ones that hold its data.
 import { shellWord } from '@steppe/command-line';
 import { isHalfRestored } from '@steppe/domain/apps/internal';
 import { appError } from '../errors.js';
@@ -11,12 +11,14 @@ import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
 
 interface VolumeProblem {
   readonly kind: 'missing' | 'unavailable' | 'replaced' | 'duplicate';
-  /** A sentence with a small first letter and no full stop. */
+  /** A sentence that begins in lower case and has no full stop. */
   readonly cause: string;
   readonly remedy: string;
 }
 
-/** `undefined` if the volume is in order or new, or if the token may not list volumes. */
+/**
+ * Finds the problem of a volume. There is none if the volume is intact or new, or if the token may not list volumes.
+ */
 export function volumeProblem(app: AppState, source: string): VolumeProblem | undefined {
   if (app.volumes === undefined) return undefined;
   const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
@@ -58,7 +60,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
       cause: `the restore of the volume ${source} is unfinished`,
       remedy: `Repeat it with \`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\`; -backup=latest takes the place of the file. To start with whatever the volume holds, run ${deployAnew}.`,
     };
-  // Whoever registers a directory has put the data there.
+  // A volume without a plugin is accepted, because whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
   return {
     kind: 'replaced',
@@ -74,20 +76,27 @@ export const isUnrestored = ({ record }: AppState, source: string): boolean =>
 export const problemText = ({ cause, remedy }: VolumeProblem): string =>
   `${cause.charAt(0).toUpperCase()}${cause.slice(1)}. ${remedy}`;
 
-/** For whatever starts tasks. @throws APP_REFUSED */
+/**
+ * Checks the volumes before any change that starts tasks.
+ * @throws APP_REFUSED
+ */
 export function requireVolumes(app: AppState, { runtime }: AppSpec): void {
   const problems = runtime.volumes.flatMap(({ source }) => volumeProblem(app, source) ?? []);
   if (problems.length > 0) throw appError('APP_REFUSED', problems.map(problemText).join('\n'));
 }
 
-/** Where the app looks for the files of a volume. */
-function placeOf({ runtime: { volumes, env } }: AppSpec, source: string): string | undefined {
+/** Returns the path at which the app looks for the files of a volume. */
+function pathInApp({ runtime: { volumes, env } }: AppSpec, source: string): string | undefined {
   const mount = volumes.find((each) => each.source === source)?.destination;
   const places = [...parseStrings(env['STEPPE_APP_LINKS'] ?? '{}'), ['~', env['HOME']]];
   return places.find(([, target]) => target === mount)?.[0] ?? mount;
 }
 
-/** Part of a plan. @returns warnings @throws APP_REFUSED */
+/**
+ * Checks how a planned release changes the app's volumes.
+ * @returns warnings
+ * @throws APP_REFUSED
+ */
 export function checkVolumeChanges(
   app: AppState,
   spec: AppSpec,
@@ -97,11 +106,13 @@ export function checkVolumeChanges(
   const terms = TERMS[app.caller];
   const wanted = spec.runtime.volumes.map(({ source }) => source);
   const isAbsent = (source: string): boolean => app.volumes !== undefined && volumesNamed(app, source).length === 0;
-  // A destroyed app has left its volumes.
+  // A destroyed app has no specification, so the volumes that it has left behind count instead.
   const before = app.spec?.runtime.volumes.map(({ source }) => source) ?? app.volumes?.map(({ Name }) => Name) ?? [];
   const dropped = before.filter((source) => !wanted.includes(source));
   for (const added of allowsNew ? [] : wanted.filter(isAbsent)) {
-    const old = dropped.find((source) => app.spec !== undefined && placeOf(app.spec, source) === placeOf(spec, added));
+    const old = dropped.find(
+      (source) => app.spec !== undefined && pathInApp(app.spec, source) === pathInApp(spec, added),
+    );
     if (old !== undefined)
       throw appError(
         'APP_REFUSED',

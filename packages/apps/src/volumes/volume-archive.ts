@@ -20,9 +20,9 @@ export const MEMORY_MB = 128;
 
 interface Restoring {
   readonly archive: Chunks;
-  /** Allows a volume that has files, and deletes them. */
+  /** Whether the volume may already have files, which are then deleted. */
   readonly replaces: boolean;
-  /** Allows that also with an archive that was not saved from this volume. */
+  /** Whether files may also be replaced by an archive that was not saved from this volume. */
   readonly allowsForeign: boolean;
   /** Whether to give up the volumes of a removed node, and create new ones. */
   readonly allowsNew: boolean;
@@ -96,7 +96,7 @@ async function requireUnused({ client }: Session, app: DeployedApp, own?: string
     );
   for (const { ID, JobID, ClientStatus } of await listAppAllocations(client, name)) {
     if (ID === own || !['pending', 'running'].includes(ClientStatus)) continue;
-    // The allocation of a command outlasts it for a moment.
+    // A stopped one-off command is ignored, because its allocation outlives it for a moment.
     if (JobID.startsWith(partId(name, `${COMMAND_PART}/`)) && (await client.get('/v1/job/{id}', { id: JobID })).Stop)
       continue;
     throw appError('APP_REFUSED', `The job "${JobID}" still uses the volume. Try again when it has ended.`);
@@ -113,7 +113,7 @@ async function* beforeLast(chunks: Chunks, check: () => Promise<void>): Chunks {
   if (held !== undefined) yield held;
 }
 
-/** Yields its standard output, and throws unless it succeeds. */
+/** Runs the helper in an allocation and yields its standard output. Throws if it fails. */
 export async function* runHelper(
   session: Session,
   { allocation, helperCommandOf }: OneOff,

@@ -11,10 +11,13 @@ export interface VolumePlan {
   readonly home: string | undefined;
 }
 
-/** Policies can name only letters, digits and hyphens. The names after it have no `--`, so no two apps share a volume. */
+/**
+ * Returns the prefix of an app's host volumes. Policies can name only letters, digits and hyphens. The name that
+ * follows the prefix has no `--`, so no two apps share a volume.
+ */
 export const volumePrefix = (app: string): string => `steppe-${app}--`;
 
-/** The name that a host volume has in the settings of its app. */
+/** Returns the name that a host volume has in the settings of its app. */
 export const keyOf = (source: string): string => parseAppVolume(source)?.name ?? source;
 
 export const sourcesOf = ({ TaskGroups }: Job): readonly string[] =>
@@ -23,7 +26,10 @@ export const sourcesOf = ({ TaskGroups }: Job): readonly string[] =>
 export const volumesNamed = ({ volumes = [] }: AppState, source: string): readonly HostVolumeStub[] =>
   volumes.filter(({ Name }) => Name === source);
 
-/** The host volume for a name in the settings. Names are unique on a node, so new ones include their namespace. */
+/**
+ * Chooses the host volume for a name in the settings. Names are unique on a node, so a new one includes a hash of its
+ * namespace.
+ */
 export function chooseSource(app: AppState, name: string, isPlain: boolean): string {
   const plain = `${volumePrefix(app.name)}${name}`;
   const scoped = `${plain}.${createHash('sha256').update(app.namespace).digest('hex').slice(0, 8)}`;

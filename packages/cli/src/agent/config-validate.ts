@@ -48,7 +48,7 @@ function describeStricterDefaults(loaded: LoadedConfig): string {
   return items && `NOTE: These defaults are stricter than Nomad's:\n${items}`;
 }
 
-/** Only warnings, because the files may be meant for another machine. */
+/** Missing extensions are only warnings, because the files may be meant for another machine. */
 function missingExtensions({ extension }: AgentConfig): readonly string[] {
   return extension.flatMap((block) => {
     try {

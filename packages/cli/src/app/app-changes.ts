@@ -26,7 +26,7 @@ export const appScale = defineCommand({
   help: 'Changes the number of instances of processes, by default of web. It makes no release.',
   run: async ({ flags, args, io }) => {
     if (args.length === 0) throw new UsageError('This command takes at least one argument: <[process=]count>');
-    // `job scale` takes the name and the count apart.
+    // `NAME COUNT` is accepted too, because `job scale` takes them as two arguments.
     const pairs = args.length === 2 && /^[\w-]+ \d+$/.test(args.join(' ')) ? [args.join('=')] : args;
     const counts = new Map<string, number>();
     for (const pair of pairs) {

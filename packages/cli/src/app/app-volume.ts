@@ -90,7 +90,7 @@ function requireBoth([name = '', file = '']: readonly string[]): readonly [strin
   return [name, file];
 }
 
-/** An earlier archive may be the only good copy of the data. */
+/** Refuses to overwrite a file, because an earlier archive may be the only good copy of the data. */
 function requireNewFile(file: string): void {
   if (statSync(dirname(file), { throwIfNoEntry: false })?.isDirectory() !== true)
     throw new UsageError(`${dirname(file)} is not a directory`);

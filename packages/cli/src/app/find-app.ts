@@ -59,7 +59,10 @@ export async function findApp(flags: Flags, io: CliIo): Promise<Chosen & { reado
   return { ...opened, app: requireDeployed(opened.app) };
 }
 
-/** A flag among the words of a command that was meant to choose the app. Many programs have a `--target` or `--name` of their own. */
+/**
+ * Finds a flag among a command's words that was probably meant to choose the app. The test is narrow, because many
+ * programs have a `--target` or `--name` of their own.
+ */
 export function findAppFlag(words: readonly string[]): string | undefined {
   const project = findProject();
   const targets = project === undefined ? [] : targetsOf(project);

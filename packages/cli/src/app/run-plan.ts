@@ -68,7 +68,7 @@ export async function runPlan(client: ApiClient, planned: FullPlan, { flags, io 
         isDeploying: action.type !== 'stop',
         ...(isBuilt && { success: 'Job registration successful' }),
       };
-      // The outcome has any failure that matters.
+      // Errors of the monitor are ignored, because the outcome reports any failure that matters.
       monitor = reportEvaluation(client, { EvalID: event.evaluationId }, options).catch(() => undefined);
     } else if (action.type === 'start' || !app.record.Stopped)
       io.writeOut('==> Waiting for the servers, which go on after Ctrl-C\n');

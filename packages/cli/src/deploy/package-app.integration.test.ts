@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { existsSync } from 'node:fs';
 import { Shop } from '../testing/shop.js';
 
-/** Those of the paths that the release has, each below the name of its part. */
+/** Returns the given paths that the release has, each below the name of its part. */
 async function shipped(shop: Shop, paths: readonly string[], flags = ''): Promise<readonly string[]> {
   await shop.succeed(`deploy -output ${flags}`);
   return paths.filter((path) => existsSync(`${shop.directory}/.steppe-release/${path}`));

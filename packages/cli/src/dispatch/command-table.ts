@@ -37,10 +37,10 @@ export class CommandTable {
     this.#synopses = new Map([...synopses, ...PARENT_SYNOPSES]);
   }
 
-  /** The command that a command line names in full or by an alias. */
+  /** Finds the command that a command line names, in full or by an alias. */
   find(argv: readonly string[]): FoundCommand | undefined {
     const words = inFull(argv);
-    // `monitor export` is another command than `monitor`.
+    // The longest name wins, because `monitor export` is a different command from `monitor`.
     const [entry] = this.#entries
       .filter(({ name }) => startsWith(words, name.split(' ')))
       .toSorted((a, b) => b.name.length - a.name.length);
@@ -90,5 +90,5 @@ function inFull(argv: readonly string[]): readonly string[] {
 const startsWith = (words: readonly string[], start: readonly string[]): boolean =>
   start.every((word, index) => words[index] === word);
 
-/** Makes the program say whether an extension has the command of its command line, instead of running it. */
+/** If this variable is set, the program only reports whether an extension defines the command, and does not run it. */
 export const PROBE_VARIABLE = 'STEPPE_PROBE_COMMAND';

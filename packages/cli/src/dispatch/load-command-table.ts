@@ -20,7 +20,8 @@ export async function loadCommandTable(
   own: readonly CliCommand[],
 ): Promise<LoadedTable> {
   const paths = environment['STEPPE_EXTENSIONS'] ?? '';
-  if ((paths === '' && own.length === 0) || !isOpenName(argv)) return { table: BUILT_IN, problems: [], collisions: [] };
+  if ((paths === '' && own.length === 0) || !mayBeExtended(argv))
+    return { table: BUILT_IN, problems: [], collisions: [] };
   const { extendTable } = await import('../extensions/extended-table.js');
   const probed = BUILT_IN.find(argv) === undefined ? undefined : await probeExtensions?.(paths);
   const { usable = paths, problems = [] } = probed ?? {};
@@ -30,9 +31,9 @@ export async function loadCommandTable(
 
 /** Whether a command line is looked for among the commands of `STEPPE_EXTENSIONS`. */
 export const loadsExtensions = (argv: readonly string[], environment: CliIo['environment']): boolean =>
-  (environment['STEPPE_EXTENSIONS'] ?? '') !== '' && isOpenName(argv);
+  (environment['STEPPE_EXTENSIONS'] ?? '') !== '' && mayBeExtended(argv);
 
-function isOpenName(argv: readonly string[]): boolean {
+function mayBeExtended(argv: readonly string[]): boolean {
   const builtIn = BUILT_IN.find(argv)?.entry.name;
   return withoutReservedPrefix(argv) === undefined && (builtIn === undefined || OFTEN_COLLIDES.test(builtIn));
 }

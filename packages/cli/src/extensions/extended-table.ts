@@ -78,7 +78,7 @@ async function loadSources(path: string, problems: string[]): Promise<readonly E
 async function loadContributed(source: ExtensionSource, problems: string[]): Promise<readonly Contributed[]> {
   const origin = `extension "${source.name}"`;
   try {
-    // On demand, because a program with only its own commands may not have the container installed.
+    // The loader is imported on demand, because a program with only its own commands may not have inversify installed.
     const { loadCommands } = await import('./load-commands.js');
     const commands = await loadCommands(source);
     return commands.map((command) => ({ command, origin }));
@@ -107,7 +107,7 @@ function checkCommand(command: unknown): void {
 }
 
 function conflictOf(words: readonly string[]): string | undefined {
-  // Also refuses subcommands of a command, which would take the place of its arguments.
+  // A subcommand of a built-in command is refused too, because it would shadow that command's arguments.
   const taken = BUILT_IN.find(words)?.entry.name;
   if (taken !== undefined) return `conflicts with the built-in command "${taken}"`;
   return BUILT_IN.wordsAfter(words).size > 0 ? 'is a built-in group of commands' : undefined;

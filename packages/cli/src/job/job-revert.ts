@@ -36,7 +36,7 @@ interface Choice {
 
 async function revertToStable(client: ApiClient, job: JobKey, choice: Choice, io: CliIo) {
   const { version, currentVersion, explanation } = lastStableVersion(await jobVersions(client, job));
-  // The choice is only right for this history, which a colleague or an auto-revert may extend at any time.
+  // The version is enforced, because a colleague or an auto-revert may extend the history at any time.
   const request = { JobID: job.id, JobVersion: version, EnforcePriorVersion: currentVersion, ...choice };
   const written = await withErrorPrefix(`Error reverting from version ${currentVersion} to ${version}: `, () =>
     client.put('/v1/job/{id}/revert', job, request),

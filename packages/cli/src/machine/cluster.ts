@@ -20,6 +20,7 @@ import type { Machine } from './machines.js';
 import type { Region } from './obstacles.js';
 import { script } from './scripts.js';
 
+const PROBE_TIMEOUT_MS = 10_000;
 const MAX_REPLY_BYTES = 65_536;
 const AGENT = v.object({ stats: v.object({ runtime: v.object({ version: v.string() }) }) });
 
@@ -92,7 +93,7 @@ export async function connectTo({ shell, address: sshAddress }: Machine, io: Cli
       url: new URL('/v1/agent/health', urlOf(host)),
       tls: clientTls({ ca, serverName: tlsServerName }),
     };
-    await httpRequest(request, { clock: new SystemClock(), timeoutMs: 10_000, maxBytes: MAX_REPLY_BYTES });
+    await httpRequest(request, { clock: new SystemClock(), timeoutMs: PROBE_TIMEOUT_MS, maxBytes: MAX_REPLY_BYTES });
     return host;
   };
   // A host name is preferred, because it stays valid when the address changes.

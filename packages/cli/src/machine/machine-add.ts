@@ -178,7 +178,7 @@ async function planAddition(
       const after = await readFacts(machine.shell);
       if (requested.isTunneled) rememberDestination({ ...machine, facts: after }, io);
       await recordMachine({ ...machine, facts: after }, { flags, io: toCluster });
-      // The connection to a new cluster has only just been saved.
+      // A new client is created, because the connection to a new cluster has only just been saved.
       if (after.client !== undefined)
         await warnOfMissingSandbox(createCommandClient({ flags: {}, io: toCluster }), after.client.name, io);
       io.writeOut(`${destination} is ready, as ${describeRoles(roles)}.\n`);

@@ -82,7 +82,7 @@ async function renewOwnJobs(machines: readonly Machine[], io: CliIo): Promise<Re
 
 async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Promise<Plan> {
   const machines = all.filter(({ facts, destination }) => {
-    // `upgrade` would bring back a machine that has left.
+    // A machine without an enabled unit is skipped, because `upgrade` would bring it back after it has left.
     const isMember = (facts.server ?? facts.client) !== undefined && !facts.lacks.has('enabled-unit');
     if (!isMember)
       warnTo(io)(`Skipping ${destination}: it has no enabled systemd unit from \`steppe init\` or \`steppe join\`.`);
@@ -119,7 +119,7 @@ async function planUpgrade(all: readonly Machine[], flags: Flags, io: CliIo): Pr
 
 const major = (version: string): string | undefined => version.split('.')[0];
 
-/** Servers come before clients, and the leader is the last server, so that there is only one election. */
+/** Orders servers before clients. The leader is the last server, so that there is only one election. */
 async function putInOrder(machines: readonly Machine[], flags: Flags, io: CliIo): Promise<readonly Machine[]> {
   const { leader, older, refusal } = await askRegion(machines, io).catch((error: unknown) => {
     warnTo(io)(`The leader and the versions of other servers are unknown: ${errorMessage(error)}`);
@@ -179,7 +179,7 @@ function planMachineUpgrade(
 }
 
 async function upgradeOneByOne(plans: readonly (Upgrade & Plan)[], flags: Flags, io: CliIo): Promise<void> {
-  // A failed download must not leave the cluster with two versions.
+  // All downloads come first, so that a failed one does not leave the cluster with two versions.
   for (const { machine, release, parts } of plans)
     parts.push(...(await fetchParts(release, machine.facts.versions, io)));
   for (const [index, { machine, apply }] of plans.entries()) {

@@ -15,7 +15,7 @@ export const SSH_FLAGS = {
 export interface Machine {
   readonly destination: string;
   readonly shell: RemoteShell;
-  /** Its own address of the SSH connection. */
+  /** The address of the SSH connection on the machine's side. */
   readonly address: string;
   readonly facts: MachineFacts;
 }
@@ -102,7 +102,10 @@ export async function runPlan(plan: Plan, { flags, io }: Session, questions: Que
   await plan.apply();
 }
 
-/** No answer is reused, because one machine must not learn the password of another. */
+/**
+ * Gets the sudo password for a machine. An answer is never reused, because one machine must not learn another's
+ * password.
+ */
 async function askPassword(destination: string, isRetry: boolean, questions: Questions, io: CliIo): Promise<string> {
   const [given = ''] = (io.environment['STEPPE_SUDO_PASSWORD'] ?? '').split(/[\r\n]/);
   if (given !== '' && isRetry) throw new Error(`sudo on ${destination} has refused STEPPE_SUDO_PASSWORD.`);

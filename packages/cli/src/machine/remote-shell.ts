@@ -47,9 +47,9 @@ function destinationArguments(destination: string): readonly string[] {
 }
 
 /**
- * A shell on another machine. One connection serves all steps, so that `ssh` and `sudo` ask only once, also on Windows, whose
- * `ssh` cannot share connections. Scripts travel on its standard input, so no list of processes shows them. The first
- * failure ends the shell.
+ * A shell on another machine. All steps share one connection, so that `ssh` and `sudo` ask for a password only once,
+ * even on Windows, whose `ssh` cannot multiplex. Scripts are sent on standard input, so they do not appear in the
+ * process list. The first failure ends the shell.
  */
 export class RemoteShell {
   readonly destination: string;
@@ -90,7 +90,10 @@ export class RemoteShell {
     return { name: /^hostname (\S+)/m.exec(text)?.[1], isProxied: /^proxy(?:jump|command) (?!none$)/m.test(text) };
   }
 
-  /** @param askPassword - called whenever `sudo` asks */
+  /**
+   * Turns the shell into a root shell.
+   * @param askPassword - called whenever `sudo` asks for a password
+   */
   async becomeRoot(askPassword: (isRetry: boolean) => Promise<string>): Promise<void> {
     this.#send(script('session', ['become_root', readLoop()]));
     let attempts = 0;

@@ -51,7 +51,7 @@ export interface Roles {
 }
 
 /**
- * What a machine becomes. It keeps the roles that it has.
+ * Chooses the roles of a machine, which keeps the roles that it already has.
  * @param connection - `same` if the workstation is connected to the cluster that the machine is in
  */
 export function chooseRoles(

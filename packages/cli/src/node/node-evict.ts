@@ -22,13 +22,15 @@ const REMEDIES: Readonly<Record<NodeExposure['Kind'], string>> = {
   job: 'change secrets in its specification',
 };
 
+const PARALLEL_REQUESTS = 8;
+
 export const nodeEvict = defineCommand({
   flags: { ...CLIENT_FLAGS, ...OUTPUT_FLAGS },
   takes: '<node id or prefix>',
   help: "Ends a machine's access for good: its node ID and secret, its certificate, the tokens of its tasks and the join token that admitted it. Reschedules its work without stopping its tasks, and lists the secrets that it could read. Also takes a name, and a node that was purged or collected. Repeat it to see the list again.",
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<node>');
-    // An eviction cannot be undone, so a conflict of the flags must come first.
+    // Conflicting output flags are checked first, because an eviction cannot be undone.
     if (flags.json === true) formatted(flags, null);
     await evictNode(createCommandClient({ flags, io }), id, { flags, io });
     return 0;
@@ -49,14 +51,17 @@ export async function evictNode(
     sendSteppeOnly('evictions', () => client.put('/v1/node/{id}/evict', { id })),
   );
   const describe = async (): Promise<string> => {
-    const advice = await mapLimit(eviction.Exposures, 8, (each) => adviceFor(each, client));
+    const advice = await mapLimit(eviction.Exposures, PARALLEL_REQUESTS, (each) => adviceFor(each, client));
     return `${[...summary(eviction, isStopped), '', ...exposureLines(eviction, advice)].join('\n')}\n`;
   };
   io.writeOut(formatted(flags, eviction) ?? (await describe()));
   for (const warning of warnings(eviction)) io.writeError(`Warning: ${warning}\n`);
 }
 
-/** The job of `steppe deploy` names each value by a key of its own, so `var put` would not change what it gets. */
+/**
+ * Advises how to replace an exposed secret. An app refers to each value by a versioned key, so `var put` would not
+ * change what it gets.
+ */
 async function adviceFor({ Kind, Namespace: namespace, Name }: NodeExposure, client: ApiClient): Promise<string> {
   const id = Name.split('/')[2] ?? '';
   if (Kind !== 'variable' || Name !== variablePath(id)) return REMEDIES[Kind];

@@ -100,7 +100,7 @@ export function connectionOf({ flags, io }: ConnectionSource): ConnectionOptions
 export const isAddressGiven = ({ flags, io }: ConnectionSource): boolean =>
   (flags.address || (io.environment['STEPPE_ADDR'] ?? io.environment['NOMAD_ADDR'] ?? '')) !== '';
 
-/** The saved connection if it has this address: its token must not go anywhere else. */
+/** Returns the saved connection only if it has this address, because its token must not be sent anywhere else. */
 export function savedFor(address: string, environment: CliIo['environment']): SavedConnection | undefined {
   try {
     const saved = savedConnection(environment);
@@ -108,12 +108,12 @@ export function savedFor(address: string, environment: CliIo['environment']): Sa
       saved === undefined ? [] : [saved.address, ...(saved.servers ?? []), ...Object.values(saved.outerServers ?? {})];
     return known.some((each) => new URL(each).href === new URL(address).href) ? saved : undefined;
   } catch {
-    // Whoever names an address does not depend on the file.
+    // A damaged file is ignored, because a user who passes an address does not depend on it.
     return undefined;
   }
 }
 
-/** `undefined` unless the saved connection chooses the agent. Other commands do not load the code. */
+/** Loads the failover transport if the saved connection chooses the agent. Other commands do not load that code. */
 function loadFailover(source: ConnectionSource): Promise<FailoverTransport> | undefined {
   const saved = isAddressGiven(source) ? undefined : savedConnection(source.io.environment);
   if (saved === undefined) return undefined;
@@ -164,8 +164,8 @@ function connect(source: ConnectionSource): Transport {
 }
 
 /**
- * API client for the connection options of the flags and the environment.
- * @param options - a contributed command gets the route of an extension where a built-in one has the same path
+ * Creates an API client for the connection that the flags and the environment describe.
+ * @param options - with `isContributed`, an extension's route wins over a built-in route with the same path
  */
 export function createCommandClient(source: ConnectionSource, { isContributed = false } = {}): ApiClient {
   const { token, region, namespace } = connectionOf(source);

@@ -9,7 +9,9 @@ import { channel } from 'node:diagnostics_channel';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { readBody } from './read-body.js';
 
-/** The saved address is preferred, because some commands are about the agent that answers. */
+/**
+ * How long the saved address is tried alone. It is preferred, because some commands are about the agent that answers.
+ */
 const HEAD_START_MS = 1_000;
 /** How long the saved address is tried alone before the same server's other address, which then is rarely needed. */
 const SAME_SERVER_HEAD_START_MS = 150;
@@ -102,7 +104,10 @@ export class FailoverTransport implements Transport {
     return [[...new Set([address, ...own.flat()])], ...routes.filter((route) => !own.includes(route))];
   }
 
-  /** A server's time counts from the next turn, because a slow machine can spend seconds of this one on preparing TLS. */
+  /**
+   * Chooses a server. Head starts are measured from the next turn of the event loop, because a slow machine can spend
+   * seconds of the current one on preparing TLS.
+   */
   async #choose(): Promise<string> {
     const { address: preferred, environment } = this.#options;
     const end = new AbortController();

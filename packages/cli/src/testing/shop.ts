@@ -82,7 +82,7 @@ export class Shop {
   readonly api: ApiClient;
   readonly node: SimulatedNode;
   address = '';
-  /** Those of the last command. */
+  /** The changes that the last command has made. */
   changes: string[] = [];
   #requests: SeenRequest[] = [];
 

@@ -59,9 +59,9 @@ export class SimulatedNode {
   batch: Fate = 'complete';
   /** Whether the instances that it should stop go on running. */
   lingers = false;
-  /** With which every task ends. */
+  /** The message with which every task ends. */
   exitMessage = 'Terminated here';
-  /** Of every task. */
+  /** The logs of every task. */
   logs = { stdout: '', stderr: '' };
   allowsExec = true;
   readonly #credentials = { id: this.id, secret: new Secret(randomUUID()) };

@@ -13,7 +13,7 @@ export interface JobsCheck {
   /** The periodic and parameterized jobs. */
   readonly launched: readonly Job[];
   readonly checked: number;
-  /** Jobs that the token may list, but not read. */
+  /** The number of jobs that the token may list, but not read. */
   readonly denied: number;
   /** The kinds of objects besides jobs that the token may not read. */
   readonly unreadable: readonly string[];

@@ -13,15 +13,15 @@ import { withDeadline } from '@steppe/runtime/internal';
 import { layoutOf, tryVersion, type Layout, type SetupHost } from '@steppe/setup/internal';
 import { dirname, resolve } from 'node:path';
 
-/** What the new version makes of an agent's configuration and extensions. */
+/** The result of checking an agent's configuration and extensions with the new version. */
 export interface AgentCheck {
   readonly subject: string;
-  /** `undefined` if it cannot be loaded. */
+  /** The configuration, or `undefined` if it cannot be loaded. */
   readonly loaded: LoadedConfig | undefined;
   readonly runningVersion: string | undefined;
   /** Whether the agent is a server that is federated with other regions. */
   readonly hasOtherRegions?: boolean;
-  /** Why the new version would not start. */
+  /** The reasons why the new version would not start. */
   readonly problems: readonly string[];
   /** Warnings about extensions whose names have a reserved prefix. */
   readonly warnings: readonly string[];

@@ -25,8 +25,8 @@ const RENEWAL_NOTE: Note<Job> = {
   text: 'After the last agent, the upgrade renews these jobs, because they have known faults. The ingress then refuses requests for a few seconds, and so does an app with one instance and no canary. To choose the time, pass -jobs=false, and later run `steppe upgrade -jobs`.',
 };
 
-/** The most harmful are first. */
+/** The notes about jobs, with the most harmful changes first. */
 export const JOB_NOTES: readonly JobNote[] = [SANDBOX_NOTE, RENEWAL_NOTE, RUN_NOTE, ...DEFAULT_NOTES, ...APP_NOTES];
 
-/** The most harmful are first. */
+/** The notes about machines, with the most harmful changes first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [EXTENSION_NOTE, VAULT_NOTE, PROXY_NOTE];

@@ -208,7 +208,10 @@ async function printCheck(agents: readonly AgentCheck[], context: Context): Prom
   return refusal === '' ? 0 : 1;
 }
 
-/** @returns the reason, if the jobs cannot be read */
+/**
+ * Checks the region's jobs.
+ * @returns the reason as a string, if they cannot be read
+ */
 async function readJobs(agents: readonly AgentCheck[], { flags, io, host }: Context): Promise<JobsCheck | string> {
   const needsToken = 'that needs a token with list-jobs and read-job.';
   try {
@@ -219,7 +222,7 @@ async function readJobs(agents: readonly AgentCheck[], { flags, io, host }: Cont
         loaded?.config.client.enabled === true ? loaded.config.name || host.hostName : [],
       ),
     );
-    // A list of all namespaces is empty, and no error, for a caller who may read none.
+    // Listing all namespaces gives a caller without rights an empty list, so one namespace is listed to get the 403.
     if (jobs.checked === 0 && connectionOf({ flags, io }).token === '')
       await client.get('/v1/jobs', { namespace: 'default' });
     return jobs;

@@ -43,7 +43,7 @@ export async function packSource(
       io.writeError(`${oneLine(`Warning: the upload ${text} in ${path}`)}\n`);
     if (listing.entries.every(({ type }) => type === 'directory')) throw new Error('the directory has no files');
     refuseOutsideLinks(listing.entries, [path]);
-    // The name of a checkout must not change the job.
+    // The upload has a fixed name for "." and "..", so that the name of a checkout does not change the job.
     const name = /^\.\.?$/.test(basename(source)) ? 'files' : basename(source);
     return await hashTree(name, listing);
   } catch (error) {

@@ -14,11 +14,13 @@ import {
 interface Written {
   readonly path: string;
   readonly namespace: string | undefined;
-  /** The items that it has after the write. */
+  /** The keys of the items that the variable has after the write. */
   readonly keys: readonly string[];
 }
 
-/** A warning if a job's own variable lacks items that its `secret` blocks name; otherwise empty. Never rejects. */
+/**
+ * Warns if a job's own variable lacks items that its `secret` blocks name. Otherwise the text is empty. Never rejects.
+ */
 export async function lostItemsWarning(client: ApiClient, { path, namespace, keys }: Written): Promise<string> {
   const [, id] = /^nomad\/jobs\/([^/]+)/.exec(path) ?? [];
   // The token may not be allowed to read the job.
@@ -40,7 +42,7 @@ export async function requireAppItems(client: ApiClient, { path, namespace, keys
   const job = await client.get('/v1/job/{id}', { id, namespace }).catch(() => undefined);
   // The app mark alone is enough here, because a job that was copied from an app needs these items too.
   if (job === undefined || !(hasAppMark(marksOf(job)) || isAppPart(marksOf(job)))) return;
-  // This one is the source of all copies, also for an app without a web process.
+  // The app's main variable is the source of all copies, so it needs every key, even without a web process.
   const needed = path === variablePath(app) ? Object.values(splitStored(taskOf(job)?.Env).keys) : keysOf(job, path);
   if (needed.every((key) => keys.includes(key))) return;
   throw new Error(

@@ -25,14 +25,17 @@ export async function requestAdmission({ api, servers, certificate, ca }: Admiss
   );
 }
 
-/** Tries the ports that an agent needs on the servers. Some servers may be down, so only a port that all lack is a problem. */
+/**
+ * Probes the ports that an agent needs on the servers. Some servers may be down, so a port is a problem only if no
+ * server has it open.
+ */
 export async function findUnreachablePorts(
   role: AgentRole,
   { servers }: Enrollment,
   warn: (line: string) => void,
 ): Promise<readonly Problem[]> {
   const kinds = role === 'server' ? (['rpc', 'gossip'] as const) : (['rpc'] as const);
-  // Servers do not tell their etcd port, so this is a guess.
+  // Servers do not announce their etcd port, so the default is assumed.
   const etcd = servers
     .filter(({ gossip }) => role === 'server' && gossip.port === DEFAULT_SETTINGS.serfPort)
     .map(({ rpc }) => ({ host: rpc.host, port: DEFAULT_SETTINGS.etcdPort }));

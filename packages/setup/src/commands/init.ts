@@ -25,7 +25,11 @@ import type { InitFlags } from './flags.js';
 /** A server token gives access to all secrets, so it expires soon. */
 const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 
-/** `steppe init`. @param backup - the content of `-restore`. @throws SETUP_REFUSED, SETUP_FAILED */
+/**
+ * Implements `steppe init`.
+ * @param backup - the content of `-restore`
+ * @throws SETUP_REFUSED, SETUP_FAILED
+ */
 export async function initCluster(
   given: InitFlags,
   host: SetupHost,
@@ -40,7 +44,7 @@ export async function initCluster(
   await withLock(layout.configDir, host.clock, async () => {
     const hasMoved = await prepareRestore({ layout, flags, backup }, host);
     const installation = await foundRegion(layout, flags, host, backup).catch((error: unknown) => {
-      // A refusal would claim that nothing has been changed.
+      // After files were moved, a refusal becomes a failure, because a refusal claims that nothing has been changed.
       throw hasMoved
         ? failure(
             problemsOf(error)
@@ -80,7 +84,7 @@ export async function initCluster(
       host.print(`\nTo add a machine, run \`steppe join-token create ${roles}.`);
     } else {
       const commands = await joinCommands(installation, administration, flags);
-      // Last, so that an interrupted run is finished with the same output.
+      // This comes last, so that an interrupted run is finished with the same output.
       finishFounding(layout);
       host.print(`${commands}\n${advice}${backupAdvice(installation)}`);
     }

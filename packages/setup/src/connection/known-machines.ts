@@ -28,7 +28,7 @@ export function preferServer(address: string, environment: Environment): void {
 
 function changeFields(changes: object, environment: Environment): void {
   const file = fileInUse(environment);
-  // A link belongs to whatever manages its target.
+  // A symbolic link is left alone, because another tool manages its target.
   if (file === undefined || lstatSync(file, { throwIfNoEntry: false })?.isFile() !== true) return;
   writeFields(file, { ...readFields(file), ...changes });
 }

@@ -26,9 +26,9 @@ export function rememberServers(
     const [first] = servers;
     if (first === undefined || fields['address'] !== used.address) return;
     if (earlier.join() === servers.join() && isDeepStrictEqual(earlierOuter, outerServers)) return;
-    // A link belongs to whatever manages its target.
+    // A symbolic link is left alone, because another tool manages its target.
     if (!lstatSync(file).isFile()) return;
-    // An address that was never listed may be a load balancer or a DNS name.
+    // An address that was never listed is kept, because it may be a load balancer or a DNS name.
     const own = earlier.find((inner) => [inner, earlierOuter?.[inner]].includes(used.address));
     const hasLeft = own !== undefined && ![...servers, ...Object.values(outerServers ?? {})].includes(used.address);
     const nextServer = own !== undefined && servers.includes(own) ? own : first;

@@ -27,7 +27,7 @@ export interface SavedConnection {
   readonly outerServers?: Readonly<Record<string, string>>;
 }
 
-/** The URLs in a list that a server has written. */
+/** Parses the URLs in a list that a server has written. */
 export const parseServers = (text: string): readonly string[] =>
   [...new Set(text.split(/\s+/))].filter(isServerUrl).slice(0, MAX_SERVERS);
 
@@ -66,7 +66,7 @@ export function savedConnection(environment: Environment): SavedConnection | und
     return decode(parseFields(readFileSync(file, 'utf8')), dirname(file));
   } catch (error) {
     if (['ENOENT', 'ENOTDIR'].includes(systemCode(error) ?? '') || isForeignHome(error, file)) return undefined;
-    // The message of a syntax error quotes the text, which has the token.
+    // The message of a syntax error is hidden, because it quotes the text, which has the token.
     const reason = (error as Error).name === 'SyntaxError' ? 'it is not valid JSON' : errorMessage(error);
     throw new SteppeError(
       { code: 'SAVED_CONNECTION_INVALID', file },
@@ -136,7 +136,9 @@ function decode(fields: Readonly<Record<string, unknown>>, directory: string): S
   return { ...connection, servers: known, ...outerServersIn(fields['outerServers'], known) };
 }
 
-/** The server on this machine keeps the file current. Only its user and root can read it. */
+/**
+ * Reads the list of servers that the server on this machine keeps current. Only its user and root may read the file.
+ */
 function readServersFile(path: string): string {
   try {
     return readFileSync(path, 'utf8');

@@ -45,7 +45,10 @@ export async function isUnitActive(layout: Layout, host: SetupHost): Promise<boo
   return hasUnit(layout) && (await host.run('systemctl', 'is-active', '--quiet', unitOf(layout))).isOk;
 }
 
-/** @param programs - besides the agent's, that the unit must be able to run */
+/**
+ * Checks that systemd can run the agent.
+ * @param programs - other programs that the unit must be able to run
+ */
 export function checkSystemd(
   layout: Layout,
   { isRepeat, programs }: { readonly isRepeat: boolean; readonly programs: readonly string[] },
@@ -84,7 +87,10 @@ export async function installUnits(layout: Layout, host: SetupHost): Promise<voi
   }
 }
 
-/** Replaces the paths in the units that are gone. An upgrade from a directory of `steppe machine` replaces all. */
+/**
+ * Updates the paths in the units that no longer exist. An upgrade from a directory of `steppe machine` updates all
+ * paths.
+ */
 export async function updateUnits(layout: Layout, isUpgrade: boolean, host: SetupHost): Promise<void> {
   let hasChanged = false;
   for (const file of installedUnits(layout).filter(isOurs).map(installedFile)) {
@@ -134,11 +140,11 @@ const updatedUnit = (file: string, layout: Layout, isUpgrade: boolean, host: Set
     (path, replacement) => (!existsSync(path) || (isUpgrade && isVersioned(host))) && isUsable(layout, replacement),
   );
 
-/** Prefers a link to Node.js, which outlasts the directory of one version. */
+/** Returns the command of a unit. It prefers a link to Node.js, which outlives the directory of any one version. */
 function unitCommand(layout: Layout, host: SetupHost): readonly string[] {
   const [node, ...program] = host.agent;
   const directories = isVersioned(host) ? [] : (host.environment['PATH'] ?? '').split(':');
-  // Version managers keep the links of one shell in /run.
+  // Only /usr and /opt are searched, because version managers keep the links for a single shell in /run.
   const links = directories.filter((path) => /^\/(?:usr|opt)\//.test(path)).map((path) => join(path, 'node'));
   return [links.find((link) => leadsTo(link, node) && isUsable(layout, link)) ?? node, ...program];
 }

@@ -37,7 +37,7 @@ bind_addr  = ${quote(bind)}
   ].join('\n');
 }
 
-/** A configuration that can only rejoin its region. */
+/** Turns a founding configuration into one that can only rejoin its region. */
 export const withoutFounding = (configuration: string): string => configuration.replace(FOUNDING, '');
 
 function advertiseBlock({ address, bind, outerAddress }: Settings): readonly string[] {

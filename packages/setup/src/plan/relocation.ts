@@ -14,7 +14,7 @@ interface Network {
 
 const LINK_LOCAL = /^(?:169\.254\.|fe80:)/i;
 
-/** Empty if the machine lacks the address. */
+/** Returns the interface that has an address, or an empty string if there is none. */
 const deviceOf = (address: string, interfaces: Network['interfaces']): string =>
   interfaces.find((each) => each.address === address)?.interface ?? '';
 
@@ -24,10 +24,13 @@ export const ownDevice = (
   interfaces: Network['interfaces'],
 ): string => deviceOf(address, interfaces) || (isLoopback(bind) ? '' : deviceOf(bind, interfaces));
 
-/** The settings with the addresses that the flags ask for, or with the successor of one that the machine has lost. */
+/**
+ * Returns the settings with the addresses that the flags ask for, or with the successor of an address that the machine
+ * has lost.
+ */
 export function relocated(settings: Settings, flags: StartFlags, network: Network): Settings {
   const isAny = isWildcard(settings.bind);
-  // An outer address of NAT has never had a device.
+  // A NAT address is never on an interface, so it does not count as lost.
   const isLost = isAny
     ? settings.device !== '' && deviceOf(settings.address, network.interfaces) === ''
     : !network.canBind;
@@ -43,7 +46,10 @@ export function relocated(settings: Settings, flags: StartFlags, network: Networ
   return { ...settings, address, bind, device, outerAddress, closesPorts };
 }
 
-/** Never guesses another interface: that of the cluster may only be down, and the other one public. */
+/**
+ * Finds the new address of a machine. It never guesses another interface, because the cluster's may only be down, and
+ * the other one may be public.
+ */
 function successorOf({ device, address, bind }: Settings, { interfaces, route }: Network): string | undefined {
   if (route !== undefined && !isLoopback(route)) return route;
   const family = isIP(isWildcard(bind) ? address : bind);

@@ -9,10 +9,12 @@ import { isPort } from './endpoint.js';
 
 const TEXTS = v.nullish(v.pipe(v.array(v.string()), v.readonly()), []);
 
-/** The record of an installation stores them, so each has a default. */
+/**
+ * The settings of an agent. Each has a default, because an installation's record from an earlier release may lack it.
+ */
 export const SETTINGS = v.object({
   region: v.nullish(v.string(), 'global'),
-  /** Empty if an earlier release has set the machine up. */
+  /** The ID is empty if an earlier release has set the machine up. */
   regionId: v.nullish(v.string(), ''),
   datacenter: v.nullish(v.string(), 'dc1'),
   name: v.nullish(v.string(), ''),
@@ -41,17 +43,17 @@ export const SETTINGS = v.object({
   enforcement: v.nullish(v.string(), 'strict'),
   /** The namespaces whose services the servers let nodes read. Without any, a client serves no DNS. */
   dnsNamespaces: TEXTS,
-  /** A cluster that was configured by hand may lack these two. */
+  /** A cluster that was configured by hand may have neither ACLs nor a state secret. */
   hasAcls: v.nullish(v.boolean(), true),
   hasStateSecret: v.nullish(v.boolean(), true),
   /** Whether `init` has set up this server. */
   isFirst: v.nullish(v.boolean(), false),
   isSingle: v.nullish(v.boolean(), false),
-  /** Empty if etcd is in a directory that every search path has. */
+  /** The path of etcd. It is empty if etcd is in a directory that every search path has. */
   etcdProgram: v.nullish(v.string(), ''),
 });
 
-/** What an agent's configuration is written from. */
+/** The settings from which an agent's configuration is written. */
 export type Settings = Readonly<v.InferOutput<typeof SETTINGS>>;
 
 export const DEFAULT_SETTINGS: Settings = v.getDefaults(SETTINGS);
@@ -81,7 +83,7 @@ const MIN_CERTIFICATE_TTL_MS = 2_000;
 const givenFlags = (flags: InitFlags): readonly SettingFlag[] =>
   (Object.keys(SETTING_OF_FLAG) as SettingFlag[]).filter((flag) => flags[flag] !== undefined);
 
-/** People copy IPv6 addresses from URLs. */
+/** Strips the brackets from IPv6 addresses, which people copy from URLs. */
 export const withoutBrackets = (flags: InitFlags): InitFlags => ({
   ...flags,
   ...(flags.address !== undefined && { address: unbracketHost(flags.address) }),
@@ -90,21 +92,21 @@ export const withoutBrackets = (flags: InitFlags): InitFlags => ({
   ...(flags['additional-ipaddress'] && { 'additional-ipaddress': flags['additional-ipaddress'].map(unbracketHost) }),
 });
 
-/** The settings of a first run. */
+/** Returns the settings of a first run. */
 export function settingsOf(typed: InitFlags, defaults: Pick<Settings, 'name' | 'address'>): Settings {
   const flags = withoutBrackets(typed);
   const given = Object.fromEntries(givenFlags(flags).map((flag) => [SETTING_OF_FLAG[flag], flags[flag]]));
   return { ...DEFAULT_SETTINGS, ...defaults, bind: flags.address ?? defaults.address, ...given };
 }
 
-/** A region is part of the DNS names in certificates. */
+/** The name of a region must be a DNS label, because it is part of the names in certificates. */
 export const isRegion = (text: string): boolean => /^[a-z\d](?:[a-z\d_-]{0,61}[a-z\d])?$/i.test(text);
 
 const isName = (text: string): boolean => /^\w[\w.-]{0,127}$/.test(text);
 const isAddress = (text: string): boolean => isIP(text) !== 0 && isHost(text);
 export const isWildcard = (text: string): boolean => /^[0.:]+$/.test(text);
 
-/** `NaN` for a text that is not a duration. */
+/** Parses a duration. Returns `NaN` if the text is not one. */
 export function durationMs(text: string): number {
   try {
     return Number(parseGoDuration(text)) / 1e6;
@@ -136,7 +138,7 @@ const RULES: Readonly<Partial<Record<SettingFlag, readonly [isValid: (text: stri
   'certificate-ttl': [isCertificateTtl, 'a duration of at least 2s, such as 720h'],
 };
 
-/** Values that cannot be used, including defaults such as the host name. */
+/** Finds the settings with invalid values, including defaults such as the host name. */
 export function invalidSettings(settings: Settings): readonly Problem[] {
   return Object.entries(RULES).flatMap(([flag, [isValid, form]]) => {
     const values = [settings[SETTING_OF_FLAG[flag as SettingFlag]]].flat().map(String);
@@ -158,7 +160,7 @@ export const invalidAddresses = ({
   'outer-address': outerAddress = '',
 }: InitFlags): readonly Problem[] => invalidSettings({ ...DEFAULT_SETTINGS, name: 'any', address, bind, outerAddress });
 
-/** Flags of a repeated run that ask for something else than the agent has. */
+/** Finds the flags of a repeated run that differ from the agent's settings. */
 export function changedFlags(flags: InitFlags, settings: Settings, config: string): readonly Problem[] {
   return givenFlags(flags).flatMap((flag) => {
     const [wanted = '', actual = ''] = [flags[flag], settings[SETTING_OF_FLAG[flag]]].map(String);

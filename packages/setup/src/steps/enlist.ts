@@ -58,7 +58,10 @@ async function wantedSettings({ flags, server }: Request, host: SetupHost): Prom
   return settingsOf(flags, { name: host.hostName, address });
 }
 
-/** Asks the server before it moves anything. An enrollment stores nothing, so it can be repeated. */
+/**
+ * Sets up a cloned machine as a new one. It asks the server before it moves any files. An enrollment stores nothing, so
+ * it can be repeated.
+ */
 async function enlistCopy(
   inherited: readonly Installation[],
   request: Request,
@@ -190,7 +193,8 @@ async function enlistAgain(
   const { from: route } = await tryConnection(server);
   const survey = await surveyMachine({ layout, flags, earlier, wanted: settings, route }, host);
   refuseIfAny(survey.problems);
-  // The region may list a server under either address, and refuses its name under any other.
+  // The old and the new address are both sent, because the region may list the server under either, and refuses its
+  // name under any other.
   const ipAddresses = [...settings.ipAddresses, survey.settings.address, readRecordedSettings(layout).address];
   const applicant = { ...earlier, settings: { ...settings, ipAddresses } };
   const contact = await contactRegion(applicant, { server, token, trustsRegion: flags['trust-region'] === true }, host);

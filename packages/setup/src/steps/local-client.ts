@@ -55,7 +55,7 @@ export async function addLocalClient(
   const token = parseJoinToken(await createJoinToken(administration, 'client', TOKEN_TTL));
   const { host: address, port } = administration.api;
   await enlist({ layout, flags, server: { host: address, port }, token }, host);
-  // The saved connection stays that of the server.
+  // The saved connection is not changed, so it keeps pointing to the server.
   rmSync(layout.pendingJoin, { force: true });
 }
 

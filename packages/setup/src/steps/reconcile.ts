@@ -113,7 +113,7 @@ async function planRepair(situation: Situation, data: AgentData, host: SetupHost
   const hasProcesses = survey.running !== undefined || findEtcdSupervisors(earlier.layout).length > 0;
   const hasOutlivedData = hasProcesses && data.id === undefined;
   const isLeaving = survey.running !== undefined && hasBegunToLeave(data.directory);
-  // After a restart, it asks anew whether the original runs.
+  // A held-back clone is restarted, so that it asks again whether the original still runs.
   const isCopy = survey.wantsStart && (survey.running ?? 'other') !== 'other' && (await isHeldBack(earlier));
   const needsRestart = [isCopy, isLeaving, isMoved, isSuperseded, hasStaleKeyring, isStuck, hasOutlivedData].includes(
     true,
@@ -128,7 +128,7 @@ async function checkWorking({ earlier, survey, contact }: Situation, host: Setup
   return (await findAgentProblem(earlier, undefined, host)) === undefined;
 }
 
-/** The other servers, as the agent's configuration lists them. */
+/** Lists the other servers in the form that the agent's configuration needs. */
 async function peersOf({ earlier, survey, contact }: Situation): Promise<readonly string[]> {
   if (contact === undefined) return [];
   const { role } = earlier.layout;
@@ -161,7 +161,10 @@ function obstaclesTo(repair: Repair, { survey, contact }: Situation): readonly P
   return [{ cause: 'The agent is running, and needs a restart with other settings.', remedy }];
 }
 
-/** The record is last, because a repeated run finds the previous address and servers there. */
+/**
+ * Writes the new settings. The record is written last, because a repeated run finds the previous address and servers
+ * there.
+ */
 function writeSettings({ earlier, contact }: Situation, to: Settings, host: SetupHost): void {
   const { layout, settings: from } = earlier;
   const recorded = readRecordedSettings(layout);

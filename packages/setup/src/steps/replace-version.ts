@@ -69,7 +69,10 @@ export async function replaceOtherVersion(
   return restart;
 }
 
-/** @returns why the region cannot spare the server, if that is still so after the time */
+/**
+ * Waits until the region can spare a server.
+ * @returns the reason why it cannot, if that is still so after `waitMs`
+ */
 async function awaitQuorum(installation: Installation, waitMs: number, host: SetupHost): Promise<string | undefined> {
   const { layout, settings } = installation;
   if (settings.isSingle) return undefined;

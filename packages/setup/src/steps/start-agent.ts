@@ -152,7 +152,7 @@ export const isHeldBack = (installation: Installation): Promise<boolean> =>
     () => false,
   );
 
-/** Why an agent is not healthy, or its region does not see it. A client's health alone says nothing about the latter. */
+/** Finds out why an agent is not healthy, or why its region does not see it. A healthy client may still be unseen. */
 export async function findAgentProblem(
   installation: Installation,
   witness: Endpoint | undefined,
@@ -172,7 +172,7 @@ function fetchStatus(installation: Installation, witness: Endpoint | undefined, 
   return fetchJoinStatus(api, readAgentData(installation.layout, host).id);
 }
 
-/** Why the agent reaches no server. Its health may not tell that the servers refuse it. */
+/** Finds out why the agent reaches no server. Its health may not show that the servers refuse it. */
 const findPathProblem = (installation: Installation): Promise<string | undefined> =>
   callAgent(ownApi(installation), '/v1/status/leader').then(
     (reply) => (reply.status === 200 ? undefined : reply.body),
@@ -224,12 +224,12 @@ async function hasEnded(layout: Layout, runner: Runner, host: SetupHost): Promis
   return runner === 'background' && readBackgroundPid(layout) === undefined;
 }
 
-/** The last lines of the log that are not routine. */
+/** Returns the last lines of the log that are not routine. */
 async function logExcerpt(layout: Layout, runner: Runner, host: SetupHost): Promise<string> {
   if (runner === 'other') return '';
   const log = runner === 'systemd' ? await readUnitLog(layout, host) : await readTail(layout.log);
   const all = log.split('\n').filter((line) => line.trim() !== '');
-  // After a restart, the log also has the run before.
+  // After a restart, the log also has the previous run, which is skipped.
   const lastRun = all.slice(all.findLastIndex((line) => line.includes('==> Caught signal: ')) + 1);
   const lines = lastRun.length > 0 ? lastRun : all;
   const notable = lines.filter(

@@ -9,7 +9,7 @@ import { userInfo } from 'node:os';
 import { dirname, join } from 'node:path';
 
 export interface DownloadOptions {
-  /** Names the proxies, the mirror and the cache. */
+  /** The environment that names the proxies, the mirror and the cache. */
   readonly environment: Environment;
   readonly signal?: AbortSignal | undefined;
 }
@@ -19,7 +19,7 @@ const SILENCE_MS = 30_000;
 const PARTIAL = /\.[\da-f-]{36}$/;
 const ABANDONED_MS = 10 * 60_000;
 
-/** Where downloads of one kind are kept. The directory may not exist yet. */
+/** Returns the cache directory for downloads of one kind. The directory may not exist yet. */
 export function downloadCache(kind: string, environment: Environment): string {
   const directory = userDirectory('XDG_CACHE_HOME', environment);
   // Windows sets no HOME. After `sudo -E`, the user's files must not choose what root installs.
@@ -41,7 +41,9 @@ function removePartialFiles(directory: string): void {
   }
 }
 
-/** Reads a `file:`, `http:` or `https:` URL. Only silence has a time limit, because a slow line is no fault. */
+/**
+ * Reads a `file:`, `http:` or `https:` URL. There is only an idle timeout, because a slow connection is not an error.
+ */
 export async function* download(
   url: URL,
   { environment, signal }: DownloadOptions,

@@ -26,7 +26,7 @@ const envsOf = ({ TaskGroups }: Job) => (TaskGroups ?? []).flatMap(({ Tasks }) =
 
 function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
   const { Version, SubmitTime, Stable, VersionTag: tag } = version;
-  // A tagged version can be older than the newest page of deployments.
+  // All deployments are read for a tagged version, which can be older than the newest page of deployments.
   const isOlder = deployments.nextToken !== undefined && Version <= (deployments.value?.at(-1)?.JobVersion ?? 0);
   const all = useLive(isOlder && !Stable ? '/v1/job/{id}/deployments' : undefined, of);
   const hasFailed = (all.value ?? deployments.value)?.some(

@@ -4,21 +4,21 @@ import { spansOf, type Span } from './ansi.js';
 export interface Line<O = unknown> {
   readonly id: number;
   readonly origin: O;
-  /** Without escape sequences. */
+  /** The text without escape sequences. */
   readonly text: string;
   readonly spans: readonly Span[];
-  /** Whether it is a remark of the console, and not output. */
+  /** Whether the line is a remark by the console, and not output. */
   readonly isRemark: boolean;
   /** Whether the line was too long, and continues in the next one. */
   readonly isBroken: boolean;
-  /** Position among the output from before the view was opened; {@link LIVE} for later output. */
+  /** The line's position in the output from before the view was opened, or {@link LIVE} for later output. */
   readonly rank: number;
 }
 
 export const LIVE = Number.MAX_SAFE_INTEGER;
 export const MAX_LINES = 5_000;
 const MAX_CHARACTERS = 1_000_000;
-/** Longer lines are broken: some programs print for days without a newline. */
+/** Longer lines are split, because some programs print for days without a newline. */
 export const MAX_LENGTH = 4_000;
 
 /** Progress bars overwrite their line after a carriage return. */
@@ -47,7 +47,7 @@ export class LineBuffer<O> {
   #nextId = 0;
   readonly #unfinished = new Map<O, { readonly id: number; readonly raw: string }>();
 
-  /** Another array after each change. */
+  /** Returns a new array after each change. */
   get lines(): readonly Line<O>[] {
     return this.#lines;
   }

@@ -51,7 +51,7 @@ function namedOutput(
 ): LogOutput {
   const name = oneLine(`${currentName()}${query.type === 'stderr' ? ' stderr' : ''}`);
   const tags = new OriginTags(name, { isJson: false });
-  // Green to cyan: red would look like an error.
+  // The colours range from green to cyan, because red would look like an error.
   const coloured = `${ESCAPE}[${32 + (Number.parseInt(query.id.slice(0, 8), 16) % 5)}m[${name}]${ESCAPE}[0m`;
   /** A line's timestamp is the time of its first byte. */
   let unfinished: { readonly timeMs: number | undefined } | undefined;
@@ -63,7 +63,7 @@ function namedOutput(
     if (tagged === '') return;
     const lines = timestamps ? withTimes(tagged, timeMs) : tagged;
     unfinished = undefined;
-    // In a terminal, a task could overwrite its tag and the lines of others.
+    // Control characters are removed, because in a terminal a task could overwrite its tag and other tasks' lines.
     const text = io.isTerminal ? printableOutput(lines) : lines;
     io.writeOut(Buffer.from(isColoured ? text.replaceAll(`[${name}]`, () => coloured) : text));
   };
