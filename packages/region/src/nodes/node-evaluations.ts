@@ -7,7 +7,7 @@ import {
   type JobKey,
   type Node,
 } from '@steppe/domain';
-import type { Random } from '@steppe/runtime';
+import type { Clock, Random } from '@steppe/runtime';
 import { isNodeOf } from '@steppe/scheduler/internal';
 import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, NODES } from '@steppe/state/internal';
@@ -19,6 +19,12 @@ export interface NodeEvaluationContext {
   readonly nowMs: number;
   readonly random: Random;
 }
+
+export const nodeUpdateContext = (deps: { readonly clock: Clock; readonly random: Random }): NodeEvaluationContext => ({
+  trigger: 'node-update',
+  nowMs: deps.clock.now(),
+  random: deps.random,
+});
 
 /** Used when allocations outlive their job. */
 const DEFAULT_PRIORITY = 50;

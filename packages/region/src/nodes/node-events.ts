@@ -18,11 +18,13 @@ export interface NodeEventInput {
   readonly details?: Readonly<Record<string, string>>;
 }
 
+export const clusterEvent = (message: string): NodeEventInput => ({ message, subsystem: 'Cluster' });
+
 /** Writes a changed node with its new event, if there is one. */
-export function putNode(node: Node, happening: NodeEventInput | undefined, { tx, nowMs }: EventContext): void {
+export function putNode(node: Node, event: NodeEventInput | undefined, { tx, nowMs }: EventContext): void {
   const events =
-    happening === undefined
+    event === undefined
       ? node.events
-      : [...node.events, { details: {}, ...happening, timestampMs: nowMs, createIndex: tx.index }];
+      : [...node.events, { details: {}, ...event, timestampMs: nowMs, createIndex: tx.index }];
   tx.put(NODES, { ...node, events: events.slice(-MAX_EVENTS) });
 }

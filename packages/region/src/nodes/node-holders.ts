@@ -9,10 +9,10 @@ import { shorten, SteppeError } from '@steppe/values';
 interface Holder {
   /** `undefined` for an agent of an earlier release. */
   readonly machine: string | undefined;
-  readonly heardMs: number;
+  readonly lastSeenMs: number;
   /** When its next heartbeat is due. */
   readonly dueMs: number;
-  readonly copy?: { readonly place: string; readonly heardMs: number };
+  readonly copy?: { readonly place: string; readonly lastSeenMs: number };
 }
 
 /** Longer than a copy waits between its attempts. */
@@ -52,8 +52,9 @@ export class NodeHolders {
     if (known === undefined || claim === undefined) return;
     const nowMs = this.#clock.monotonic();
     const holder = this.#holders.get(node.id);
-    if (!claim.isCopy && (holder === undefined || holder.heardMs <= nowMs - claim.waitedMs)) return;
-    if (holder !== undefined) this.#holders.set(node.id, { ...holder, copy: { place: placeOf(node), heardMs: nowMs } });
+    if (!claim.isCopy && (holder === undefined || holder.lastSeenMs <= nowMs - claim.waitedMs)) return;
+    if (holder !== undefined)
+      this.#holders.set(node.id, { ...holder, copy: { place: placeOf(node), lastSeenMs: nowMs } });
     throw new SteppeError({ code: 'NODE_COPIED' }, `${COPY_REFUSAL}: ${placeOf(known)}`);
   }
 
@@ -66,7 +67,7 @@ export class NodeHolders {
       const dueMs = holder?.dueMs ?? this.#electedMs + this.#longestTtlMs();
       if (this.#clock.monotonic() < dueMs + LATE_MS) throw inUse(known);
     }
-    this.#hear(node.id, claim?.id, this.#longestTtlMs());
+    this.#recordHeartbeat(node.id, claim?.id, this.#longestTtlMs());
     storeMachine(tx, node.id, claim?.id);
   }
 
@@ -74,18 +75,18 @@ export class NodeHolders {
   renew(reader: StateReader, node: Node, machine: string | undefined): void {
     const holder = this.#machineOf(reader, node.id) ?? machine;
     if (machine !== undefined && machine !== holder) throw inUse(node);
-    this.#hear(node.id, holder, this.#longestTtlMs());
+    this.#recordHeartbeat(node.id, holder, this.#longestTtlMs());
   }
 
   /** Notes when the holder will send its next heartbeat. */
   expect(nodeId: string, ttlMs: number): void {
-    this.#hear(nodeId, this.#holders.get(nodeId)?.machine, ttlMs);
+    this.#recordHeartbeat(nodeId, this.#holders.get(nodeId)?.machine, ttlMs);
   }
 
   /** Adds a copy that keeps asking to the node's status description. */
   describe(nodeId: string, description: string): string {
     const { copy } = this.#holders.get(nodeId) ?? {};
-    if (copy === undefined || this.#clock.monotonic() - copy.heardMs > COPY_NOTICE_MS) return description;
+    if (copy === undefined || this.#clock.monotonic() - copy.lastSeenMs > COPY_NOTICE_MS) return description;
     return `${description && `${description}; `}${COPY_NOTICE} on ${copy.place}`;
   }
 
@@ -94,10 +95,15 @@ export class NodeHolders {
     return (this.#holders.get(nodeId) ?? reader.get(NODE_SECRETS, nodeId))?.machine;
   }
 
-  #hear(nodeId: string, machine: string | undefined, ttlMs: number): void {
-    const heardMs = this.#clock.monotonic();
+  #recordHeartbeat(nodeId: string, machine: string | undefined, ttlMs: number): void {
+    const lastSeenMs = this.#clock.monotonic();
     const before = this.#holders.get(nodeId);
-    this.#holders.set(nodeId, { ...(before?.machine === machine && before), machine, heardMs, dueMs: heardMs + ttlMs });
+    this.#holders.set(nodeId, {
+      ...(before?.machine === machine && before),
+      machine,
+      lastSeenMs,
+      dueMs: lastSeenMs + ttlMs,
+    });
   }
 
   /** The node, if another machine may have it. */

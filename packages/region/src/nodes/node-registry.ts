@@ -1,15 +1,5 @@
+import type { Evaluation, HeartbeatReply, Node, NodeCredentials, NodeRegistration } from '@steppe/domain';
 import {
-  NODE_POOL_WIRE,
-  type Evaluation,
-  type HeartbeatReply,
-  type Node,
-  type NodeCredentials,
-  type NodeRegistration,
-  type NodeStatus,
-} from '@steppe/domain';
-import {
-  hasDiskPressure,
-  isTerminalAllocation,
   isUnheard,
   MAX_TERMS,
   RESTART_NOTICE,
@@ -17,42 +7,24 @@ import {
   type RestartGrant,
   type RestartLoss,
 } from '@steppe/domain/internal';
-import {
-  TimeSlicer,
-  type Clock,
-  type Logger,
-  type Phase,
-  type Random,
-  type Startable,
-  type Timer,
-} from '@steppe/runtime';
-import { ListeningTimers } from '@steppe/runtime/internal';
-import { EVALUATIONS, type Leadership, type StateReader, type StateStore, type StateTransaction } from '@steppe/state';
-import { ALLOCATIONS, jobKey, NODE_POOLS, NODE_SECRETS, NODES } from '@steppe/state/internal';
-import { errorMessage, isSteppeError, SteppeError, type Secret } from '@steppe/values';
+import type { Clock, Logger, Phase, Random, Startable } from '@steppe/runtime';
+import type { Leadership, StateReader, StateStore, StateTransaction } from '@steppe/state';
+import { NODE_SECRETS, NODES } from '@steppe/state/internal';
+import { isSteppeError, SteppeError, type Secret } from '@steppe/values';
 import { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/region-identity.js';
 import type { RegionLineage } from '../backups/region-lineage.js';
-import { hasNodePool } from '../jobs/node-pools.js';
-import { transactWithEvaluations, writeEvaluations } from '../scheduling/region-writes.js';
-import { touchServicesOfNode } from '../services/node-services.js';
+import { transactWithEvaluations } from '../scheduling/region-writes.js';
+import { HeartbeatMonitor } from './heartbeat-monitor.js';
+import { heartbeatReply } from './heartbeat-reply.js';
 import { HeartbeatStagger } from './heartbeat-stagger.js';
-import { evaluationFor, evaluationsOfNode, type NodeEvaluationContext } from './node-evaluations.js';
-import { putNode, type NodeEventInput } from './node-events.js';
-import { affectsFeasibility, computedClass } from './node-feasibility.js';
-import { NodeHolders, storeMachine, withoutCopyNotice } from './node-holders.js';
+import { clusterEvent, putNode } from './node-events.js';
+import { NodeHolders, storeMachine } from './node-holders.js';
+import { putRegistration, validateRegistration } from './node-registration.js';
 import { bindSecret, hasNodeSecret, ownNode, requireNodeSecret } from './node-secrets.js';
-import { mayReconnect, needsEvaluations, nextStatus } from './node-status.js';
+import { isDownOrDisconnected, isNodeStatus, nextStatus } from './node-status.js';
+import { announceServices, putReportedStatus } from './node-status-writes.js';
 import { whyOutdated } from './outdated-nodes.js';
-import {
-  PAUSE_NOTICE,
-  PlannedRestarts,
-  RESTART_WAIT_MS,
-  restartLosses,
-  restartNoticeOf,
-  withoutRestartNotice,
-} from './planned-restarts.js';
-import { registeredNode } from './registered-node.js';
-import { UnheardNodes } from './unheard-nodes.js';
+import { PAUSE_NOTICE, PlannedRestarts, restartLosses, restartNoticeOf } from './planned-restarts.js';
 
 export interface NodeRegistryOptions {
   /** `server.min_heartbeat_ttl`, milliseconds. */
@@ -84,42 +56,33 @@ export interface NodeRegistryDeps {
 interface RegisterOptions {
   /** Runs in the transaction, before it writes. Throws to refuse the node; returns what is stored about its admission. */
   readonly admit?: (reader: StateReader) => Pick<Node, 'identitySigningKeyId' | 'introducedAs' | 'admission'>;
-  /** Without it, no other machine with the same secret is noticed. */
+  /** Identifies the calling machine. If it is absent, a second machine with the same secret goes unnoticed. */
   readonly claim?: MachineClaim | undefined;
 }
 
-const STATUSES: readonly NodeStatus[] = ['initializing', 'ready', 'down', 'disconnected'];
-/** The pool that contains all nodes, which nodes cannot register in. */
-const ALL_POOLS = 'all';
-/** How long a node may stay silent after failed heartbeats: its longest retry delay, and a call that times out. */
-const MAX_RETRY_MS = 40_000;
-
-const cluster = (message: string): NodeEventInput => ({ message, subsystem: 'Cluster' });
-
-/** Manages client nodes on servers: accepts registrations and heartbeats, and marks nodes down when heartbeats stop. */
+/** Answers the calls with which client nodes register, send heartbeats, and announce restarts of their agents. */
 export class NodeRegistry implements Startable {
   readonly name = 'node-registry';
   readonly phase: Phase = 'work';
   readonly #options: NodeRegistryOptions;
   readonly #deps: NodeRegistryDeps;
-  readonly #timers = new Map<string, Timer>();
-  readonly #listening: ListeningTimers;
   readonly #stagger: HeartbeatStagger;
-  readonly #unheard: UnheardNodes;
   readonly #holders: NodeHolders;
   readonly #restarts: PlannedRestarts;
+  readonly #monitor: HeartbeatMonitor;
   readonly #unlisten: (() => void)[] = [];
-  /** Changes whenever leadership is gained or lost. */
-  #term = 0;
 
   constructor(options: NodeRegistryOptions, deps: NodeRegistryDeps) {
     this.#options = options;
     this.#deps = deps;
-    this.#listening = new ListeningTimers(deps.clock, { maxRecoveryMs: MAX_RETRY_MS });
     this.#stagger = new HeartbeatStagger(options);
-    this.#unheard = new UnheardNodes(deps);
     this.#restarts = new PlannedRestarts(deps.clock);
-    this.#holders = new NodeHolders(deps.clock, () => this.#longestSilenceMs() - options.heartbeatGraceMs);
+    this.#holders = new NodeHolders(deps.clock, () => this.#monitor.longestTtlMs());
+    this.#monitor = new HeartbeatMonitor(options, {
+      ...deps,
+      restarts: this.#restarts,
+      onExpire: (nodeId) => this.#holders.forget(nodeId),
+    });
   }
 
   async start(): Promise<void> {
@@ -127,115 +90,101 @@ export class NodeRegistry implements Startable {
     this.#holders.reset();
     this.#unlisten.push(
       leadership.onDidChange(() => this.#holders.reset()),
-      leadership.onDidChange((leads) => (leads ? void this.#startFailoverTimers() : this.#cancelTimers())),
+      leadership.onDidChange((leads) => (leads ? void this.#monitor.start() : this.#monitor.stop())),
       // A restore can bring back nodes that will never send a heartbeat.
-      state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#startFailoverTimers())),
+      state.onDidCommit((commit) => void (commit === undefined && leadership.isLeader && this.#monitor.start())),
     );
-    if (leadership.isLeader) void this.#startFailoverTimers();
+    if (leadership.isLeader) void this.#monitor.start();
   }
 
   async stop(): Promise<void> {
     for (const unlisten of this.#unlisten.splice(0)) unlisten();
-    this.#cancelTimers();
+    this.#monitor.stop();
   }
 
-  /** @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NODE_IN_USE, NODE_COPIED, NO_LEADER, HEARTBEAT_NOT_RESET, and what a transaction throws */
+  /** The number of running heartbeat timers, which is 0 unless this server is the leader. */
+  get activeHeartbeats(): number {
+    return this.#monitor.timerCount;
+  }
+
+  /**
+   * Registers a new node, or updates a known one.
+   * @throws NODE_REGISTRATION_INVALID, NODE_SECRET_MISMATCH, NODE_IN_USE, NODE_COPIED, NO_LEADER, HEARTBEAT_NOT_RESET,
+   *   and what a transaction throws
+   */
   async register(
     registration: NodeRegistration,
     secret: Secret,
     { admit, claim }: RegisterOptions = {},
   ): Promise<HeartbeatReply> {
     this.#requireLeader();
-    validate(registration, secret);
-    const { state, clock } = this.#deps;
-    const outdated = whyOutdated(registration);
-    if (outdated !== undefined && state.snapshot().get(NODES, registration.id) === undefined)
-      throw invalid('NODE_REGISTRATION_INVALID', outdated);
-    if (hasNodeSecret(state.snapshot(), registration.id, secret)) {
+    const { state, clock, logger } = this.#deps;
+    const { id, name } = registration;
+    validateRegistration(state.snapshot(), registration, secret);
+    if (hasNodeSecret(state.snapshot(), id, secret)) {
       this.#holders.refuseCopy(state.snapshot(), registration, claim);
-      this.#keepAliveDuringWrite(registration.id);
+      this.#monitor.keepAliveDuringWrite(id);
     }
+    const createsNodePool = this.#options.createsNodePools !== false;
     let isNew = false;
-    const { index } = await this.#writeStatus(registration.id, (tx) => {
+    const { index } = await this.#writeStatus(id, (tx) => {
       const admitted = admit?.(tx);
-      bindSecret(tx, registration.id, secret);
+      bindSecret(tx, id, secret);
       this.#holders.claim(tx, registration, claim);
-      const known = tx.get(NODES, registration.id);
-      isNew = known === undefined;
-      const nowMs = clock.now();
-      const node = {
-        ...registeredNode(tx, registration, known),
-        ...admitted,
-        statusDescription: withoutRestartNotice(known?.statusDescription ?? ''),
-        statusUpdatedAt: Math.floor(nowMs / 1_000),
-        computedClass: computedClass(registration),
-      };
-      const isWaiting = !this.#hasPool(tx, node.nodePool);
-      const message = isWaiting ? 'Node registered but waiting for node pool to be created' : 'Node registered';
-      // The event for the start of disk pressure comes from the status description.
-      const change =
-        known && hasDiskPressure(known) && !hasDiskPressure(node) ? cluster('Disk pressure has ended') : undefined;
-      putNode(node, known === undefined ? cluster(message) : change, { tx, nowMs });
-      return known?.status === 'ready' && affectsFeasibility(known, node) ? this.#evaluations(tx, node) : [];
+      isNew = tx.get(NODES, id) === undefined;
+      return putRegistration(tx, { registration, admitted, createsNodePool }, this.#deps);
     });
-    this.#restarts.end(registration.id);
-    if (isNew) this.#deps.logger.info('node registered', { node_id: registration.id, name: registration.name });
+    this.#restarts.end(id);
+    if (isNew) logger.info('node registered', { node_id: id, name });
     return {
-      ...this.#resetHeartbeat(registration.id, index),
-      ...stampFor(state.snapshot(), registration.id, MAX_TERMS),
+      ...this.#resetHeartbeat(id, index),
+      ...stampFor(state.snapshot(), id, MAX_TERMS),
       firstHeartbeatWithinMs: this.#stagger.record(clock.monotonic()),
     };
   }
 
   /**
    * Processes a heartbeat.
-   * @param told - why the node gets no allocations; stored as the description of its status
-   * @param machine - the `id` of the claim with which it has registered
-   * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NODE_IN_USE, NO_LEADER, HEARTBEAT_NOT_RESET, and what a
-   *   transaction throws
+   * @param reason - why the node takes no allocations. It is stored as the description of the node's status
+   * @param machine - the `id` of the claim with which the node has registered
+   * @throws NODE_STATUS_INVALID, NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NODE_IN_USE, NO_LEADER, HEARTBEAT_NOT_RESET,
+   *   and what a transaction throws
    */
   async updateStatus(
     nodeId: string,
     secret: Secret,
     status: string,
-    told = '',
+    reason = '',
     machine?: string,
   ): Promise<HeartbeatReply> {
     this.#requireLeader();
-    if (nodeId === '') throw invalid('NODE_STATUS_INVALID', 'missing node ID for client status update');
-    if (!isNodeStatus(status)) throw invalid('NODE_STATUS_INVALID', 'invalid status for node');
-    const { state } = this.#deps;
-    const node = state.snapshot().get(NODES, nodeId);
-    if (node === undefined) throw invalid('NODE_NOT_FOUND', 'node not found');
+    if (nodeId === '') throw failure('NODE_STATUS_INVALID', 'missing node ID for client status update');
+    if (!isNodeStatus(status)) throw failure('NODE_STATUS_INVALID', 'invalid status for node');
+    const snapshot = this.#deps.state.snapshot();
+    const node = snapshot.get(NODES, nodeId);
+    if (node === undefined) throw failure('NODE_NOT_FOUND', 'node not found');
     // Differs from Nomad: the node's id alone is not enough to send its heartbeat.
-    requireNodeSecret(state.snapshot(), nodeId, secret);
-    this.#holders.renew(state.snapshot(), node, machine);
-    this.#restarts.hear(nodeId);
+    requireNodeSecret(snapshot, nodeId, secret);
+    this.#holders.renew(snapshot, node, machine);
+    this.#restarts.recordHeartbeat(nodeId);
     const outdated = whyOutdated(node);
     const granted = outdated !== undefined && status === 'ready' ? 'initializing' : status;
-    const description = this.#restarts.describe(nodeId, this.#holders.describe(nodeId, outdated ?? told));
+    const description = this.#restarts.describe(nodeId, this.#holders.describe(nodeId, outdated ?? reason));
     // Most heartbeats change nothing and need no write.
-    const isSame =
-      nextStatus(state.snapshot(), node, granted) === node.status && description === node.statusDescription;
-    if (isSame && this.#isRecorded(state.snapshot(), nodeId, machine)) return this.#resetHeartbeat(nodeId, 0);
-    this.#keepAliveDuringWrite(nodeId);
+    const isSame = nextStatus(snapshot, node, granted) === node.status && description === node.statusDescription;
+    if (isSame && this.#isRecorded(snapshot, nodeId, machine)) return this.#resetHeartbeat(nodeId, 0);
+    this.#monitor.keepAliveDuringWrite(nodeId);
     const { index } = await this.#writeStatus(nodeId, (tx) => {
       if (machine !== undefined) storeMachine(tx, nodeId, machine);
-      const before = tx.get(NODES, nodeId);
-      if (before === undefined) return [];
-      const next = nextStatus(tx, before, granted);
-      const isBack = before.status === 'down' && next === 'ready';
-      const newDescription = description === before.statusDescription ? '' : description;
-      const message = isBack ? 'Node reregistered by heartbeat' : newDescription;
-      return this.#setStatus(tx, { ...before, statusDescription: description }, { status: next, message });
+      return putReportedStatus(tx, { nodeId, status: granted, description }, this.#deps);
     });
-    this.#announceServices(node);
+    announceServices(node, this.#deps);
     return this.#resetHeartbeat(nodeId, index);
   }
 
   /**
-   * Waits longer than usual for a node whose agent is about to restart, until it registers again.
-   * @param isPause - whether the agent only stands still, so that a heartbeat ends the wait
+   * Makes the leader wait longer than usual for a node whose agent is about to restart, until it registers again.
+   * @param isPause - whether the agent only pauses, in which case a heartbeat ends the wait
    * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH, NO_LEADER, and what a transaction throws
    * @internal
    */
@@ -245,21 +194,23 @@ export class NodeRegistry implements Startable {
     const snapshot = state.snapshot();
     const node = ownNode(snapshot, credentials);
     const { id } = node;
-    if (isGone(node)) return { waitMs: 0, index: snapshot.index };
+    if (isDownOrDisconnected(node)) return { waitMs: 0, index: snapshot.index };
     const notice = isPause ? PAUSE_NOTICE : RESTART_NOTICE;
-    if (this.#restarts.begin(id, notice)) this.#arm(id, this.#longestSilenceMs());
+    this.#monitor.expectRestart(id, notice);
     await state.transact((tx) => {
       const before = tx.get(NODES, id);
-      if (before === undefined || isGone(before)) return this.#restarts.end(id);
+      if (before === undefined || isDownOrDisconnected(before)) return this.#restarts.end(id);
       const statusDescription = this.#restarts.describe(id, isUnheard(before) ? '' : before.statusDescription);
-      if (restartNoticeOf(before) === notice || restartNoticeOf({ ...before, statusDescription }) !== notice) return;
-      putNode({ ...before, statusDescription }, cluster(notice), { tx, nowMs: clock.now() });
+      const after = { ...before, statusDescription };
+      const gainsNotice = restartNoticeOf(before) !== notice && restartNoticeOf(after) === notice;
+      if (gainsNotice) putNode(after, clusterEvent(notice), { tx, nowMs: clock.now() });
     });
     return { waitMs: this.#restarts.leftMs(id), index: snapshot.index };
   }
 
   /**
-   * @param sinceIndex - that of {@link announceRestart}
+   * Lists the jobs that have lost allocations on a node during the restart of its agent.
+   * @param sinceIndex - the index that {@link announceRestart} has returned
    * @throws NODE_NOT_FOUND, NODE_SECRET_MISMATCH
    * @internal
    */
@@ -268,17 +219,10 @@ export class NodeRegistry implements Startable {
     return restartLosses(snapshot, ownNode(snapshot, credentials), sinceIndex);
   }
 
-  /** Whether the state has all that a node checks in a reply. */
+  /** Whether the state already has the node's machine, and the region's identity, which a node checks in a reply. */
   #isRecorded(reader: StateReader, nodeId: string, machine: string | undefined): boolean {
     if (machine !== undefined && machine !== reader.get(NODE_SECRETS, nodeId)?.machine) return false;
     return this.#deps.lineage?.isRecorded(reader) ?? regionIdentity(reader) !== undefined;
-  }
-
-  /** A node has been heard when its call arrives, even if the write for it is slow or fails. */
-  #keepAliveDuringWrite(nodeId: string): void {
-    const status = this.#deps.state.snapshot().get(NODES, nodeId)?.status;
-    if (status === undefined || status === 'down') return;
-    this.#arm(nodeId, this.#longestSilenceMs() + MAX_RETRY_MS);
   }
 
   async #writeStatus(
@@ -292,236 +236,30 @@ export class NodeRegistry implements Startable {
         return change(tx);
       });
     } catch (error) {
-      // The node may be up in the state now, and would stay so for ever if it did not call again.
+      // The node may be up in the state now. Without a timer, it would stay up for ever if it did not call again.
       const mayBeWritten =
         isSteppeError(error, 'STATE_OUTCOME_UNKNOWN') || isSteppeError(error, 'STATE_STORAGE_FAILED');
-      if (mayBeWritten && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#longestSilenceMs());
+      if (mayBeWritten) this.#monitor.ensureTimer(nodeId);
       throw error;
     }
   }
 
-  /** TTLs are between one and two times this. */
-  #baseTtlMs(nodeCount: number): number {
-    const { minHeartbeatTtlMs, maxHeartbeatsPerSecond } = this.#options;
-    return Math.max(minHeartbeatTtlMs, (nodeCount / maxHeartbeatsPerSecond) * 1_000);
-  }
-
-  /** The longest TTL that any leader may have granted, and its grace. */
-  #longestSilenceMs(): number {
-    return 2 * this.#baseTtlMs(this.#deps.state.snapshot().count(NODES)) + this.#options.heartbeatGraceMs;
-  }
-
   /**
-   * Restarts the node's heartbeat timer.
-   * @throws HEARTBEAT_NOT_RESET if leadership was lost after the write, so that no timer runs
+   * Restarts the node's heartbeat timer, and returns the reply with its new TTL.
+   * @throws HEARTBEAT_NOT_RESET if leadership was lost during the write, because the new leader runs the timers then
    */
   #resetHeartbeat(nodeId: string, index: number): HeartbeatReply {
-    // Leadership may have been lost during the write; the new leader runs the timers then.
-    if (!this.#deps.leadership.isLeader) {
-      throw invalid('HEARTBEAT_NOT_RESET', 'failed to reset heartbeat since server is not leader');
-    }
-    const base = this.#baseTtlMs(this.#timers.size);
-    const heartbeatTtlMs = Math.round(base + this.#deps.random.next() * base);
-    this.#timers.get(nodeId)?.cancel();
-    this.#timers.delete(nodeId);
+    const { leadership, servers, state } = this.#deps;
+    if (!leadership.isLeader)
+      throw failure('HEARTBEAT_NOT_RESET', 'failed to reset heartbeat since server is not leader');
+    const heartbeatTtlMs = this.#monitor.renew(nodeId);
     this.#holders.expect(nodeId, heartbeatTtlMs);
-    const { servers, state } = this.#deps;
-    const snapshot = state.snapshot();
-    const node = snapshot.get(NODES, nodeId);
-    if (node?.status !== 'down') this.#arm(nodeId, heartbeatTtlMs + this.#options.heartbeatGraceMs);
-    const { status = 'initializing', schedulingEligibility = 'eligible' } = node ?? {};
-    const nodeCount = snapshot.count(NODES);
-    let allocIndex = 0;
-    for (const row of snapshot.find(ALLOCATIONS, 'node', nodeId))
-      allocIndex = Math.max(allocIndex, row.allocModifyIndex);
-    return {
-      heartbeatTtlMs,
-      index,
-      ...(allocIndex > 0 && { allocIndex }),
-      servers: servers(),
-      nodeCount,
-      status,
-      schedulingEligibility,
-      ...stampFor(snapshot, nodeId),
-    };
-  }
-
-  /** Number of running heartbeat timers; 0 unless this server is the leader. */
-  get activeHeartbeats(): number {
-    return this.#timers.size;
-  }
-
-  /** Starts a failover timer for every node, because a new leader does not know the time of their last heartbeats. */
-  async #startFailoverTimers(): Promise<void> {
-    const { state, clock } = this.#deps;
-    const turns = new TimeSlicer(clock);
-    const term = (this.#term += 1);
-    const ttlMs = Math.max(this.#options.failoverHeartbeatTtlMs, this.#longestSilenceMs());
-    for (const node of state.snapshot().rows(NODES)) {
-      const { id, status } = node;
-      if (turns.isOver) await turns.next();
-      if (term !== this.#term) return;
-      if (status === 'down' || this.#timers.has(id)) continue;
-      const notice = restartNoticeOf(node);
-      const isRestarting = notice !== undefined && !isGone(node);
-      if (isRestarting) this.#restarts.begin(id, notice, Math.max(ttlMs, RESTART_WAIT_MS));
-      this.#arm(id, isRestarting ? this.#longestSilenceMs() : ttlMs);
-      if (!isRestarting) this.#unheard.add(id);
-    }
-    this.#unheard.markAfter(this.#longestSilenceMs() - this.#options.heartbeatGraceMs);
-    await this.#createMissingEvaluations();
-  }
-
-  /** Creates evaluations that the previous leader may have failed to write after it marked a node down. */
-  async #createMissingEvaluations(): Promise<void> {
-    const { state, clock, logger } = this.#deps;
-    const snapshot = state.snapshot();
-    const turns = new TimeSlicer(clock);
-    const missing: Evaluation[] = [];
-    const awaited = new Set<string>();
-    for (const { namespace, jobId } of snapshot.find(EVALUATIONS, 'open', 'true')) {
-      if (turns.isOver) await turns.next();
-      awaited.add(jobKey({ namespace, id: jobId }));
-    }
-    for (const node of snapshot.find(NODES, 'status', 'down')) {
-      if (turns.isOver) await turns.next();
-      const left = [...snapshot.find(ALLOCATIONS, 'node', node.id)].filter((each) => !isTerminalAllocation(each));
-      const keys = new Map(left.map(({ namespace, jobId }) => [`${namespace}/${jobId}`, { namespace, id: jobId }]));
-      for (const key of keys.values()) {
-        if (!awaited.has(jobKey(key))) missing.push(evaluationFor(snapshot, node, key, this.#context()));
-      }
-    }
-    try {
-      await writeEvaluations(state, missing);
-    } catch (error) {
-      logger.warn('failed to write evaluations of down nodes', { error: errorMessage(error) });
-    }
-  }
-
-  #arm(nodeId: string, delayMs: number): void {
-    this.#unheard.delete(nodeId);
-    this.#timers.get(nodeId)?.cancel();
-    this.#timers.set(
-      nodeId,
-      this.#listening.setTimer(delayMs, () => void this.#expireHeartbeat(nodeId)),
-    );
-  }
-
-  #cancelTimers(): void {
-    this.#term += 1;
-    for (const timer of this.#timers.values()) timer.cancel();
-    this.#timers.clear();
-    this.#unheard.clear();
-    this.#restarts.clear();
-  }
-
-  async #expireHeartbeat(nodeId: string): Promise<void> {
-    this.#timers.delete(nodeId);
-    if (this.#restarts.leftMs(nodeId) > 0) return this.#awaitRestart(nodeId);
-    this.#restarts.end(nodeId);
-    this.#holders.forget(nodeId);
-    const { state, leadership, logger, clock } = this.#deps;
-    const node = state.snapshot().get(NODES, nodeId);
-    if (node === undefined || node.status === 'down' || !leadership.isLeader) return;
-    const term = this.#term;
-    logger.warn('node TTL expired', { node_id: nodeId, ...this.#deps.causeOfSilence?.(nodeId) });
-    try {
-      await transactWithEvaluations(state, (tx) => {
-        const before = tx.get(NODES, nodeId);
-        // A heartbeat may have arrived while this transaction was waiting.
-        if (before === undefined || this.#timers.has(nodeId)) return [];
-        const status = mayReconnect(tx, nodeId, clock.now()) ? 'disconnected' : 'down';
-        if (status === before.status) return [];
-        const statusDescription = isUnheard(before)
-          ? ''
-          : withoutRestartNotice(withoutCopyNotice(before.statusDescription));
-        const missed = { ...before, statusDescription, lastMissedHeartbeatIndex: tx.index };
-        return this.#setStatus(tx, missed, { status, message: 'Node heartbeat missed' });
-      });
-      this.#announceServices(node);
-    } catch (error) {
-      logger.error('failed to mark node down', { node_id: nodeId, error: errorMessage(error) });
-    }
-    // Checks again if the write has failed, or while the allocations of a disconnected node may reconnect.
-    const isDown = state.snapshot().get(NODES, nodeId)?.status === 'down';
-    if (!isDown && term === this.#term && !this.#timers.has(nodeId)) this.#arm(nodeId, this.#options.minHeartbeatTtlMs);
-  }
-
-  /** A node that would be down by now keeps its allocations and their traffic, but gets no new ones, which would wait. */
-  async #awaitRestart(nodeId: string): Promise<void> {
-    const { state, logger } = this.#deps;
-    this.#arm(nodeId, this.#restarts.leftMs(nodeId));
-    const timer = this.#timers.get(nodeId);
-    try {
-      await state.transact((tx) => {
-        const before = tx.get(NODES, nodeId);
-        // A heartbeat may have arrived while this transaction was waiting.
-        if (before?.status !== 'ready' || this.#timers.get(nodeId) !== timer) return;
-        const message = `Waiting for the agent to ${restartNoticeOf(before) === PAUSE_NOTICE ? 'finish its heap snapshot' : 'restart'}`;
-        this.#setStatus(tx, before, { status: 'initializing', message });
-      });
-    } catch (error) {
-      logger.warn('failed to mark node as initializing', { node_id: nodeId, error: errorMessage(error) });
-    }
-  }
-
-  /** The health of a node's services depends on its status. */
-  #announceServices({ id, status: before }: Node): void {
-    const { state, logger } = this.#deps;
-    if (before === state.snapshot().get(NODES, id)?.status) return;
-    touchServicesOfNode(state, id).catch((error: unknown) => {
-      logger.warn('failed to announce the health of services', { node_id: id, error: errorMessage(error) });
-    });
-  }
-
-  /** Whether a node pool exists; creates it if this region may. */
-  #hasPool(tx: StateTransaction, name: string): boolean {
-    if (hasNodePool(tx, name)) return true;
-    if (this.#options.createsNodePools === false) return false;
-    tx.put(NODE_POOLS, { ...NODE_POOL_WIRE.empty, name });
-    return true;
-  }
-
-  /** @returns the evaluations that the change requires */
-  #setStatus(
-    tx: StateTransaction,
-    before: Node,
-    { status, message }: { readonly status: NodeStatus; readonly message: string },
-  ): readonly Evaluation[] {
-    const nowMs = this.#deps.clock.now();
-    const node = { ...before, status, statusUpdatedAt: Math.floor(nowMs / 1_000) };
-    putNode(node, message === '' ? undefined : cluster(message), { tx, nowMs });
-    return needsEvaluations(before.status, status) ? this.#evaluations(tx, node) : [];
-  }
-
-  #evaluations(tx: StateTransaction, node: Node): readonly Evaluation[] {
-    return evaluationsOfNode(tx, node, this.#context());
-  }
-
-  #context(): NodeEvaluationContext {
-    const { clock, random } = this.#deps;
-    return { trigger: 'node-update', nowMs: clock.now(), random };
+    return heartbeatReply(state.snapshot(), nodeId, { heartbeatTtlMs, index, servers: servers() });
   }
 
   #requireLeader(): void {
-    if (!this.#deps.leadership.isLeader) throw invalid('NO_LEADER', 'No cluster leader');
+    if (!this.#deps.leadership.isLeader) throw failure('NO_LEADER', 'No cluster leader');
   }
 }
 
-function validate(node: NodeRegistration, secret: Secret): void {
-  const missing = (what: string) => invalid('NODE_REGISTRATION_INVALID', `missing ${what} for client registration`);
-  if (node.id === '') throw missing('node ID');
-  if (node.datacenter === '') throw missing('datacenter');
-  if (node.name === '') throw missing('node name');
-  if (Object.keys(node.attributes).length === 0) throw missing('attributes');
-  if (secret.isEmpty) throw missing('node secret ID');
-  if (node.nodePool === ALL_POOLS) {
-    throw invalid('NODE_REGISTRATION_INVALID', `node is not allowed to register in node pool "${ALL_POOLS}"`);
-  }
-}
-
-const isGone = ({ status }: Node): boolean => status === 'down' || status === 'disconnected';
-
-const isNodeStatus = (text: string): text is NodeStatus => (STATUSES as readonly string[]).includes(text);
-
-const invalid = (code: string, message: string): SteppeError => new SteppeError({ code }, message);
+const failure = (code: string, message: string): SteppeError => new SteppeError({ code }, message);

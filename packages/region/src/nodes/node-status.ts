@@ -6,9 +6,15 @@ import { ALLOCATIONS } from '@steppe/state/internal';
 import { hasNodePool } from '../jobs/node-pools.js';
 import { jobVersion } from '../scheduling/job-rows.js';
 
+const STATUSES: readonly string[] = ['initializing', 'ready', 'down', 'disconnected'] satisfies NodeStatus[];
+
+export const isNodeStatus = (text: string): text is NodeStatus => STATUSES.includes(text);
+
+export const isDownOrDisconnected = ({ status }: Node): boolean => status === 'down' || status === 'disconnected';
+
 /** The next status of a node that reports its own status. */
-export function nextStatus(reader: StateReader, node: Node, told: NodeStatus): NodeStatus {
-  if (told !== 'ready') return told;
+export function nextStatus(reader: StateReader, node: Node, reported: NodeStatus): NodeStatus {
+  if (reported !== 'ready') return reported;
   if (node.status === 'disconnected') return 'initializing';
   if (node.status !== 'initializing') return 'ready';
   if (!hasNodePool(reader, node.nodePool)) return 'initializing';

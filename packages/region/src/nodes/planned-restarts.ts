@@ -4,7 +4,10 @@ import type { Clock } from '@steppe/runtime';
 import type { StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 
-/** Longer than systemd and `steppe upgrade` together wait for an agent to stop, start and register. */
+/**
+ * How long the leader waits for a restart. It exceeds the time that systemd and `steppe upgrade` together allow an
+ * agent to stop, start and register.
+ */
 export const RESTART_WAIT_MS = 300_000;
 /** An agent that still sends heartbeats this long after the announcement is not being stopped. */
 const STOP_MS = 60_000;
@@ -18,8 +21,8 @@ const isNotice = (part: string): boolean => part === RESTART_NOTICE || part === 
 interface Wait {
   readonly sinceMs: number;
   readonly untilMs: number;
-  /** Whether a heartbeat has come since it began. */
-  readonly isHeard: boolean;
+  /** Whether a heartbeat has arrived since the wait began. */
+  readonly hasHeartbeat: boolean;
   readonly notice: string;
 }
 
@@ -32,25 +35,31 @@ export class PlannedRestarts {
     this.#clock = clock;
   }
 
-  /** A second wait needs a heartbeat first, so that announcements alone keep no node up. @returns whether one has begun */
+  /**
+   * Begins a wait. A second wait needs a heartbeat first, so that announcements alone cannot keep a node up.
+   * @returns whether a new wait has begun
+   */
   begin(nodeId: string, notice: string, waitMs = RESTART_WAIT_MS): boolean {
     const wait = this.#waits.get(nodeId);
-    if (wait?.isHeard === false) {
+    if (wait?.hasHeartbeat === false) {
       this.#waits.set(nodeId, { ...wait, notice });
       return false;
     }
     const sinceMs = this.#clock.monotonic();
-    this.#waits.set(nodeId, { sinceMs, untilMs: sinceMs + waitMs, isHeard: false, notice });
+    this.#waits.set(nodeId, { sinceMs, untilMs: sinceMs + waitMs, hasHeartbeat: false, notice });
     return true;
   }
 
-  /** Notes a heartbeat. The agent that is about to be stopped may still send some. */
-  hear(nodeId: string): void {
+  /**
+   * Records a heartbeat. An early one does not end the wait, because an agent that is about to stop may still send
+   * some.
+   */
+  recordHeartbeat(nodeId: string): void {
     const wait = this.#waits.get(nodeId);
     if (wait === undefined) return;
     const startMs = wait.notice === PAUSE_NOTICE ? PAUSE_START_MS : STOP_MS;
     if (this.#clock.monotonic() - wait.sinceMs > startMs) this.end(nodeId);
-    else this.#waits.set(nodeId, { ...wait, isHeard: true });
+    else this.#waits.set(nodeId, { ...wait, hasHeartbeat: true });
   }
 
   end(nodeId: string): void {

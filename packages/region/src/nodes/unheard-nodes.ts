@@ -4,7 +4,7 @@ import { peerTimers } from '@steppe/runtime/internal';
 import type { StateReader, StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state/internal';
 import { errorMessage } from '@steppe/values';
-import { putNode } from './node-events.js';
+import { clusterEvent, putNode } from './node-events.js';
 
 interface UnheardNodesDeps {
   readonly state: StateStore;
@@ -61,11 +61,10 @@ export class UnheardNodes {
         await state.transact((tx) => {
           // A heartbeat may have arrived while this transaction was waiting.
           for (const node of findDue(tx, batch)) {
-            putNode(
-              { ...node, statusDescription: UNHEARD_DESCRIPTION },
-              { message: UNHEARD_DESCRIPTION, subsystem: 'Cluster' },
-              { tx, nowMs: clock.now() },
-            );
+            putNode({ ...node, statusDescription: UNHEARD_DESCRIPTION }, clusterEvent(UNHEARD_DESCRIPTION), {
+              tx,
+              nowMs: clock.now(),
+            });
           }
         });
       }
