@@ -1,11 +1,14 @@
 import { sign, verify, type KeyObject, type X509Certificate } from 'node:crypto';
 import { certificatesIn } from './bundle.js';
 
-/** Shows that a machine has the key of an agent's certificate. It can be replayed, so only verified servers may get it. */
+/**
+ * Proves that a machine has the key of an agent's certificate. A proof can be replayed, so send it only to verified
+ * servers.
+ */
 export interface MembershipProof {
-  /** In PEM, followed by its intermediate CAs. */
+  /** The certificate in PEM, followed by its intermediate CAs. */
   readonly Certificate: string;
-  /** In Base64. */
+  /** The signature in Base64. */
   readonly Signature: string;
 }
 
@@ -23,11 +26,14 @@ interface Verifier {
   readonly nowMs: number;
 }
 
-/** Whether the names of a certificate, as Node.js lists them, are those of a server of any region. */
+/** Whether a certificate names a server of any region. `subjectAltName` is in the format of Node.js. */
 export const namesServer = (subjectAltName = ''): boolean =>
   subjectAltName.split(', ').some((name) => /^DNS:server\.[^.]+\.nomad$/.test(name));
 
-/** Accepts the clients of the region, and the servers of all regions. @returns why the proof does not count */
+/**
+ * Verifies a proof. The clients of this region and the servers of all regions are accepted.
+ * @returns the reason for a refusal, or `undefined` if the proof is valid
+ */
 export function refuseMembership(proof: MembershipProof, { ca, region, nowMs }: Verifier): string | undefined {
   const chain = certificatesIn(proof.Certificate).slice(0, MAX_CHAIN_LENGTH);
   const [own] = chain;
@@ -50,7 +56,7 @@ function isSignedBy(key: KeyObject, signature: string): boolean {
   try {
     return verify(null, SIGNED, key, Buffer.from(signature, 'base64'));
   } catch {
-    // Some kinds of keys cannot sign.
+    // Verification throws for kinds of keys that cannot sign.
     return false;
   }
 }

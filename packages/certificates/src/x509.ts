@@ -90,7 +90,7 @@ export function signLeaf(template: LeafTemplate, ca: SigningCa): Promise<string>
 }
 
 /** A certificate request without names, in PEM. */
-/** @param host - the name to ask for, as ACME needs it */
+/** @param host - the host name to request, which ACME requires */
 export async function signRequest(key: KeyObject, host?: string): Promise<string> {
   const algorithm = algorithmOf(key);
   const request = await Pkcs10CertificateRequestGenerator.create({

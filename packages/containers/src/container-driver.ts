@@ -218,10 +218,13 @@ export class ContainerDriver implements TaskDriver {
     return new ContainerStateFile(taskFolder, this.name, onUnreadableRecord);
   }
 
-  /** For the first access to the records of a task. @param ofHandle - the ID of the container that is being recovered */
-  #openStateFile(task: TaskLocation, ofHandle?: string): ContainerStateFile {
+  /**
+   * Opens the state file of a task, and first migrates the records of earlier releases.
+   * @param recoveredId - the ID of the container that is being recovered
+   */
+  #openStateFile(task: TaskLocation, recoveredId?: string): ContainerStateFile {
     const stateFile = this.#createStateFile(task);
-    const knownIds = [ofHandle, task.before?.['containerId']];
+    const knownIds = [recoveredId, task.before?.['containerId']];
     migrateContainerRecord({ taskDir: task.taskFolder, driver: this.name, knownIds }, stateFile);
     return stateFile;
   }
@@ -274,7 +277,7 @@ export class ContainerDriver implements TaskDriver {
 
   async #chooseUser({ user, takeGroupId }: TaskStart, imageId: string): Promise<string> {
     const { engine, health } = this.#deps;
-    // A rootless engine has only a few IDs.
+    // A rootless engine has only a few group IDs, so its containers keep their group.
     if (takeGroupId === undefined || health.abilities.isRootless) return user;
     const [name] = (user || (await engine.imageUser(imageId))).split(':');
     const gid = await takeGroupId();

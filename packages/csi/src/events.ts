@@ -9,7 +9,7 @@ const event = (type: string, message: string): UntimedEvent => ({
   details: {},
 });
 
-/** Those about the health of plugins and about failures have Nomad's texts. */
+/** The task events of CSI. The events about plugin health and about failures have Nomad's texts. */
 export const CSI_EVENTS = {
   healthy: (pluginId: string) => event('Plugin became healthy', `plugin: ${pluginId}`),
   unhealthy: (problem: string) => event('Plugin became unhealthy', `Error: ${problem}`),

@@ -28,7 +28,10 @@ export class S3Server {
   readonly credentials: Credentials = { AWS_ACCESS_KEY_ID: 'writer', AWS_SECRET_ACCESS_KEY: 'secret-of-the-writer' };
   readonly readOnly: Credentials = { AWS_ACCESS_KEY_ID: 'reader', AWS_SECRET_ACCESS_KEY: 'secret-of-the-reader' };
   readonly #directory = createTempDirectory();
-  /** Each part also listens on a socket in /tmp that is named after its port, so servers on other addresses need other ports. */
+  /**
+   * Each part of SeaweedFS also listens on a socket in /tmp that is named after its port, so even servers on different
+   * addresses need different ports.
+   */
   readonly #firstGrpcPort = PARTS.length * randomInt(5_000, 8_000);
   #program: Program | undefined;
 
@@ -58,7 +61,7 @@ export class S3Server {
       rmSync(`/tmp/seaweedfs-${part}-grpc-${this.#firstGrpcPort + at}.sock`, { force: true });
   }
 
-  /** For a test that runs the server in another network. */
+  /** Returns the server's command, for a test that runs it in another network. */
   prepareCommand(): readonly string[] {
     const at = (name: string): string => join(this.#directory, name);
     const identity = ({ AWS_ACCESS_KEY_ID: name, AWS_SECRET_ACCESS_KEY }: Credentials, actions: string[]): object => ({

@@ -35,7 +35,7 @@ export class AddedRoutes {
     this.#deps = deps;
   }
 
-  /** Built-in routes are not watched. */
+  /** Wraps the routes of an extension so that their calls are watched. Built-in routes are returned unchanged. */
   watched(contribution: HttpRouteContribution): HttpRouteContribution {
     const origin = this.#deps.originOf(contribution);
     const { routes } = contribution;

@@ -6,12 +6,12 @@ import { nameOf } from './added-routes.js';
 
 const RESERVED = '/v1/steppe/';
 
-/** The extensions whose Express routes are meant for a request, although the API comes before them. */
+/** Finds the extensions whose Express routes match a method and path. The API is mounted before those routes. */
 type ExpressOwners = (methods: readonly string[], path: string) => readonly string[];
 
 interface Owned {
   readonly route: AnyHttpRoute;
-  /** `undefined` for a route that is built in. */
+  /** The module that has added the route, or `undefined` for a built-in route. */
   readonly origin: string | undefined;
 }
 
@@ -62,10 +62,13 @@ const describe = ({ route, origin }: Owned): string =>
 
 const shapeOf = ({ path }: AnyHttpRoute): string => path.replaceAll(/:\w+/g, ':');
 
-/** A pattern such as `/v1/*` is meant for what nothing else answers. */
+/** Whether a route is a fallback such as `/v1/*`, which is meant for requests that no other route answers. */
 const isCatchAll = ({ path }: AnyHttpRoute): boolean => /^(\/v1)?\/[:*]/.test(path);
 
-/** Routes with the same path can share it by method. Of two patterns, only one gets a request. */
+/**
+ * Whether two overlapping routes compete for requests. Routes with the same path can share it by method, but if their
+ * patterns differ, only one of them gets a request.
+ */
 const competes = ({ path, methods }: AnyHttpRoute, other: AnyHttpRoute): boolean =>
   other.path !== path ||
   methods === 'any' ||

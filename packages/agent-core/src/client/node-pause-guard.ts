@@ -13,7 +13,7 @@ export interface NodePauseGuardDeps {
 /** The time that a node needs after a pause to connect again and send a heartbeat. */
 const RECONNECT_MS = 15_000;
 
-/** Lets a node pause only if it keeps its allocations, for which it asks the servers to wait. */
+/** Allows a pause only if the node keeps its allocations through it, and asks the servers to wait for the node. */
 export class NodePauseGuard implements PauseGuard {
   readonly #deps: NodePauseGuardDeps;
 

@@ -8,7 +8,7 @@ const GRACE_MS = 10_000;
 export const addressReader =
   (rpc: RpcClient, table: AddressesQuery['table']): NonNullable<AllocLink['addresses']> =>
   (server, { id, secret }, version, { signal }) => {
-    // The whole list comes at once.
+    // A query without a version is answered at once, with the whole list.
     const timeoutMs = (version === '' ? 0 : ADDRESSES_WAIT_MS) + GRACE_MS;
     const query = { nodeId: id, secretId: secret.reveal(), version, table };
     return rpc.call(server, NodeGetAddresses, query, { signal, timeoutMs });

@@ -6,10 +6,13 @@ import type { NodeProof } from '../rpc/node-request.js';
 import { NodeAnnounceRestart, NodeGetRestartLosses } from '../rpc/planned-restart-methods.js';
 import { proofOf, type ShutdownDrainDeps } from './shutdown-drain.js';
 
-/** Longer than the RPC hold timeout, for which a server waits for a leader. */
+/** This timeout exceeds the RPC hold timeout, which is how long a server waits for a leader. */
 const CALL_TIMEOUT_MS = 7_000;
 
-/** Calls all servers at once, so that one that is off delays no restart. @throws the error that tells most */
+/**
+ * Calls all servers in parallel, so that a server that is down does not delay a restart.
+ * @throws the error of a server that was reached, if there is one
+ */
 async function callAny<Request, Reply>(
   method: RpcMethod<Request, Reply>,
   request: Request,
@@ -52,13 +55,13 @@ async function callAsNode<Request, Reply>(
   }
 }
 
-/** For commands that restart a client. It does not use the running agent, which may hang. */
+/** The link to the servers for commands that restart a client. It bypasses the running agent, which may hang. */
 export const RESTART_LINK: RestartLink = {
   announce: (node) => callAsNode(node, NodeAnnounceRestart, {}),
   findLosses: (node, sinceIndex) => callAsNode(node, NodeGetRestartLosses, { sinceIndex }),
 };
 
-/** For an agent that its service manager restarts, or that pauses. */
+/** Notifies the servers before the agent pauses, or before its service manager restarts it. */
 export class RestartAnnouncer {
   readonly #deps: Omit<ShutdownDrainDeps, 'clock'>;
 
@@ -66,7 +69,11 @@ export class RestartAnnouncer {
     this.#deps = deps;
   }
 
-  /** @returns for how long the servers wait, in milliseconds. @throws if they cannot be asked */
+  /**
+   * Announces a pause.
+   * @returns how long the servers will wait, in milliseconds
+   * @throws if the servers cannot be asked
+   */
   async announcePause(): Promise<number> {
     const { client, rpc } = this.#deps;
     const heldBack = client.heldBack();
@@ -75,10 +82,10 @@ export class RestartAnnouncer {
     return (await callAny(NodeAnnounceRestart, request, { servers: client.servers(), rpc })).waitMs;
   }
 
-  /** Never rejects. */
+  /** Announces a restart. Never rejects. */
   async announce(): Promise<void> {
     const { client, rpc, logger } = this.#deps;
-    // A copy would speak for the original.
+    // A copy of a machine must not announce a restart in the name of the original.
     if (client.heldBack() !== undefined) return;
     try {
       const { waitMs } = await callAny(NodeAnnounceRestart, proofOf(client), { servers: client.servers(), rpc });

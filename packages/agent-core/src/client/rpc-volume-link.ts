@@ -16,7 +16,7 @@ const RESPONSE_TIMEOUT_MS = 30_000;
 export class RpcVolumeLink implements VolumeLink {
   readonly #rpc: RpcClient;
   readonly #changes: VolumeChanges;
-  /** Of the last answer. */
+  /** The index and stamp of the last reply. */
   #known = { index: 0, stamp: '' };
 
   constructor(rpc: RpcClient, changes: VolumeChanges) {

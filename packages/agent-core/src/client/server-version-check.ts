@@ -8,8 +8,9 @@ import { NodeGetRestartLosses } from '../rpc/planned-restart-methods.js';
 const TIMEOUT_MS = 3_000;
 
 /**
- * Finds out whether the servers of a node are too old. Their handshake and their replies name no version, so it calls
- * a method without effects that 0.6.0 has added, and that both the server and its leader must know.
+ * Checks whether the servers of a node are too old. Neither their handshake nor their replies name a version, so the
+ * check calls a method without side effects that exists since 0.6.0. Both the server and its leader must know that
+ * method.
  */
 export class ServerVersionCheck {
   readonly #rpc: Pick<RpcClient, 'call'>;
@@ -21,12 +22,15 @@ export class ServerVersionCheck {
     this.#logger = logger;
   }
 
-  /** Why the node takes no new allocations. It goes on sending heartbeats, because it would otherwise lose its tasks. */
+  /**
+   * Why the node takes no new allocations. The node keeps sending heartbeats, because it would otherwise lose its
+   * tasks.
+   */
   get refusal(): string | undefined {
     return this.#refusal;
   }
 
-  /** Never rejects. Without an answer, the last verdict stays. */
+  /** Checks one server, and keeps the previous result if the server does not answer. Never rejects. */
   async check(server: string, proof: NodeProof, signal: AbortSignal | undefined): Promise<void> {
     const request = { ...proof, sinceIndex: Number.MAX_SAFE_INTEGER };
     try {

@@ -5,7 +5,10 @@ import { onAbort, WakeableSleep } from '@steppe/runtime/internal';
 export class VolumeChanges {
   readonly #clock: Clock;
   readonly #sleep: WakeableSleep;
-  /** Empty until the first answer; `undefined` while no poll reports changes, as after a failure. */
+  /**
+   * The latest stamp of the volumes. It is empty until the first reply, and `undefined` while no poll reports changes,
+   * as after a failure.
+   */
   #stamp: string | undefined;
   #hasAsked = false;
 

@@ -26,9 +26,14 @@ interface Attempt {
 }
 
 const TIMEOUT_MS = 5_000;
-/** A server that answers and still cannot be reached has another problem. */
+/**
+ * The pause between requests to a server. It is longer after a reply, because a server that has answered and still
+ * cannot be reached has another problem.
+ */
 const PAUSE_MS = { unanswered: 2_000, answered: 10_000 };
-/** The server may be down, and the caller has others to try. */
+/**
+ * How long a caller waits for the reply. It is short, because the server may be down and the caller has others to try.
+ */
 const WAIT_MS = 1_500;
 const MAX_HOSTS = 1_000;
 const MAX_REPLY_BYTES = 4_096;
@@ -36,7 +41,7 @@ const ADMITTED = v.object({ ClosesPorts: v.literal(true) });
 
 /**
  * Asks servers that this agent cannot reach to admit its address, in case they have `close_ports`. Every agent with TLS
- * does so, because it cannot know that.
+ * does so, because it cannot know whether they have that setting.
  */
 export class AdmissionRequests implements Startable {
   readonly name = reservedName('admission-requests');
@@ -50,7 +55,7 @@ export class AdmissionRequests implements Startable {
   }
 
   async start(): Promise<void> {
-    // The first failure starts a request.
+    // There is nothing to start, because requests are sent only after a connection has failed.
   }
 
   async stop(): Promise<void> {
@@ -59,9 +64,9 @@ export class AdmissionRequests implements Startable {
 
   /**
    * Sends a request, unless the last one is recent. Waits only briefly for the answer, and never rejects.
-   * @param address - of any port of the server
-   * @param httpPort - of the server, if that is known
-   * @returns whether closed ports have just admitted this agent, or else why the server has last refused that
+   * @param address - the server's address, with any of its ports
+   * @param httpPort - the server's HTTP port, if it is known
+   * @returns whether the server has just admitted this agent, or else the reason for its last refusal
    */
   async ask(address: string, httpPort?: number): Promise<boolean | string> {
     const { config, certificates, clock } = this.#deps;

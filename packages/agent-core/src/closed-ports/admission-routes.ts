@@ -14,7 +14,7 @@ interface AdmissionRoutesDeps {
   readonly region: string;
   readonly ports: Pick<ClosedPorts, 'isEnabled' | 'admit'>;
   readonly certificates: Pick<RpcCertificates, 'current'>;
-  /** By this server's copy of the state, so that it needs no quorum. */
+  /** Checks a certificate against this server's own copy of the state, which needs no quorum. */
   readonly isRevoked: ((certificate: string) => boolean) | undefined;
   readonly clock: Clock;
 }
@@ -38,10 +38,10 @@ function decodeProof(body: Buffer): MembershipProof {
   return proof;
 }
 
-/** Anybody can send it. */
+/** The body is limited to a small size, because anybody can send it. */
 const BODY = decodedBody(REQUEST, decodeProof, { limits: { maxBytes: 32_768 } });
 
-/** The route at which a machine that a server's closed ports refuse proves that it belongs to the region. */
+/** The route at which a machine proves that it belongs to the region, after a server's closed ports have refused it. */
 export class AdmissionRoutes implements HttpRouteContribution {
   readonly routes;
 
@@ -52,7 +52,7 @@ export class AdmissionRoutes implements HttpRouteContribution {
         methods: ['PUT', 'POST'],
         summary: "Admit the caller's address to the closed ports of this server for ten minutes.",
         role: { needs: 'server', otherwise: 'SERVER_ONLY' },
-        // The body has the credential.
+        // The route needs no token, because the credential is in the body.
         acl: undefined,
         body: BODY,
         describes: { reply: REPLY },

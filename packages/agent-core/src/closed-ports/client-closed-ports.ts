@@ -14,7 +14,7 @@ interface ClientClosedPortsDeps {
   readonly logger: Logger;
 }
 
-/** Gives the closed port of an agent without the server role the addresses that its servers list. */
+/** Keeps the closed port of a client agent open to the addresses that its servers list. */
 export function clientClosedPorts({ ports, client, rpc, ...deps }: ClientClosedPortsDeps): Startable {
   const read = addressReader(rpc, 'closed');
   const watch = new AddressWatch({
@@ -26,7 +26,7 @@ export function clientClosedPorts({ ports, client, rpc, ...deps }: ClientClosedP
   });
   return {
     name: reservedName('closed-ports-addresses'),
-    // The node has its ID by then.
+    // The query needs the node's ID, which is known by this phase.
     phase: 'listen',
     start: async () => {
       if (ports.isEnabled) watch.start();

@@ -25,9 +25,12 @@ const STORED = v.object({
   admitted: v.array(v.string()),
 });
 
-/** Long enough to register or to join the gossip pool. Open connections outlast it, and an agent can ask again. */
-const GUEST_MS = 600_000;
-const MAX_GUESTS = 4_096;
+/**
+ * How long an address stays admitted after its proof. This is long enough to register or to join the gossip pool. Open
+ * connections outlast it, and an agent can ask again.
+ */
+const ADMISSION_TTL_MS = 600_000;
+const MAX_ADMISSIONS = 4_096;
 const INTERVAL_MS = 10_000;
 const NOT_CLOSED = 'the agent cannot enforce close_ports';
 const NEEDS_NFT =
@@ -43,8 +46,8 @@ export class ClosedPorts extends DutyService {
   readonly #deps: ClosedPortsDeps;
   readonly #table: string;
   readonly #file: string | undefined;
-  /** Addresses that have proved to belong to the region, and until when they are admitted. */
-  readonly #guests = new LRUCache<string, number>({ max: MAX_GUESTS });
+  /** The addresses that have proved that they belong to the region, each with the time at which its admission ends. */
+  readonly #admissions = new LRUCache<string, number>({ max: MAX_ADMISSIONS });
   readonly #updates = new CoalescingRunner(() => this.#update());
   #filter: Filter | undefined;
   #region: ReadonlySet<string> = new Set();
@@ -68,14 +71,15 @@ export class ClosedPorts extends DutyService {
     return this.#isInForce;
   }
 
-  /** At first, these are the addresses from the agent's last run. */
+  /** The addresses of the region's machines. Until the first update, they are those of the agent's previous run. */
   get region(): ReadonlySet<string> {
     return this.#region;
   }
 
   /**
-   * Puts the rules of the last run back, or removes them if they are no longer wanted. Must precede every listener.
-   * @returns a promise only if there is anything to do, so that other agents begin their start at once
+   * Restores the rules of the previous run, or removes them if they are no longer wanted. Call it before any listener
+   * opens.
+   * @returns a promise only if there is work to do, so that other agents start without a delay
    */
   restore(): Promise<void> | undefined {
     const isUsed = this.#deps.config.closePorts || (this.#file !== undefined && existsSync(this.#file));
@@ -106,11 +110,11 @@ export class ClosedPorts extends DutyService {
     const filter = this.#filter;
     this.#filter = undefined;
     await Promise.all([super.stop(), this.#updates.settled()]);
-    // Without the file, no later agent would know that there is a table.
+    // If there is no file, the table is removed, because no later agent would know that it exists.
     await (this.#file === undefined && this.#isInForce ? filter?.remove() : filter?.stop());
   }
 
-  /** Resolves when the change is in force, or has failed. */
+  /** Replaces the addresses of the region. Resolves when the change is in force, or has failed. */
   setRegion(addresses: Iterable<string>): Promise<void> {
     this.#region = new Set([...addresses].flatMap((address) => machineAddress(address) ?? []));
     return this.#updates.request();
@@ -121,7 +125,7 @@ export class ClosedPorts extends DutyService {
     const address = machineAddress(remoteAddress);
     if (!this.isEnabled || address === undefined) return;
     const isNew = !this.#admits(address);
-    this.#guests.set(address, this.#deps.clock.monotonic() + GUEST_MS);
+    this.#admissions.set(address, this.#deps.clock.monotonic() + ADMISSION_TTL_MS);
     if (isNew) this.#deps.logger.info('admitted a machine of the region to the closed ports', { address });
     await (isNew ? this.#updates.request() : this.#updates.settled());
   }
@@ -134,13 +138,13 @@ export class ClosedPorts extends DutyService {
 
   protected async round(): Promise<void> {
     const nowMs = this.#deps.clock.monotonic();
-    const expired = [...this.#guests.entries()].filter(([, untilMs]) => untilMs <= nowMs);
-    for (const [address] of expired) this.#guests.delete(address);
+    const expired = [...this.#admissions.entries()].filter(([, untilMs]) => untilMs <= nowMs);
+    for (const [address] of expired) this.#admissions.delete(address);
     if (expired.length > 0 || !this.#isInForce) await this.#updates.request();
   }
 
   #admits(address: string): boolean {
-    return this.#region.has(address) || this.#guests.has(address);
+    return this.#region.has(address) || this.#admissions.has(address);
   }
 
   async #update(): Promise<void> {
@@ -148,7 +152,7 @@ export class ClosedPorts extends DutyService {
     if (this.#filter === undefined) return;
     const hasFailedBefore = !this.#isInForce && this.#saved !== '';
     try {
-      await this.#filter.apply({ ...portsOf(config), admitted: [...this.#region, ...this.#guests.keys()] });
+      await this.#filter.apply({ ...portsOf(config), admitted: [...this.#region, ...this.#admissions.keys()] });
       this.#isInForce = true;
     } catch (error) {
       this.#isInForce = false;
@@ -182,7 +186,7 @@ export class ClosedPorts extends DutyService {
   }
 }
 
-/** The API of a server stays open, because workstations and joining machines need it. */
+/** The ports to close. The API of a server stays open, because workstations and joining machines need it. */
 function portsOf({ server, ports }: AgentConfig): { readonly tcp: number[]; readonly udp: number[] } {
   if (!server.enabled) return { tcp: [ports.http], udp: [] };
   const { addresses, peerPort } = server.state.etcd;

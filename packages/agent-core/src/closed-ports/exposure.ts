@@ -5,10 +5,10 @@ import { hostOf } from '../certificates/certificate-issuer.js';
 
 type Listener = 'http' | 'rpc' | 'serf';
 
-/** Where hosts of the internet may reach a machine. A firewall in front of it is invisible here. */
+/** The addresses at which hosts on the internet may reach a machine. An external firewall is not taken into account. */
 interface Exposure {
   readonly publicAddresses: readonly string[];
-  /** Those of them that lead to a port of the agent that `close_ports` would close. */
+  /** The public addresses at which the agent listens on a port that `close_ports` would close. */
   readonly listening: readonly string[];
 }
 
@@ -21,7 +21,8 @@ export function exposureOf(config: AgentConfig, own: readonly string[]): Exposur
   const bound = listeners.flatMap((name) => addresses[name].split(/\s+/)).map(unbracketHost);
   const leadsTo = (address: string, host: string): boolean => {
     if (host === address || host === '::' || (host === '0.0.0.0' && isIPv4(address))) return true;
-    // An address of no interface is that of NAT. A server also listens on the outer address of a second card.
+    // An address that belongs to no interface is a NAT address. A server also listens on the outer address of a second
+    // network card.
     return own.includes(address) ? server.enabled && address === advertise.outer : !/^(?:127\.|::1$)/.test(host);
   };
   return {

@@ -75,7 +75,7 @@ export const agentRoutesModule = new ContainerModule(({ bind }) => {
       logger: namedLogger('agent'),
     },
     ({ config: { dataDir }, server, client, ...deps }) =>
-      // The client's guard announces the pause, so it comes last.
+      // The client's guard comes last, because it announces the pause, which no other guard may refuse afterwards.
       new HeapSnapshotRoutes(
         { directory: dataDir || undefined },
         { ...deps, guards: [server ?? [], client ?? []].flat() },

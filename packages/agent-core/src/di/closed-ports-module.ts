@@ -12,7 +12,7 @@ import { exposureOf } from '../closed-ports/exposure.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
 import { HttpRouteContribution, StatsSection } from './tokens.js';
 
-/** Whether a certificate, in PEM, is that of an evicted machine. Only servers have it. */
+/** Checks whether a certificate in PEM belongs to an evicted machine. Only servers bind this token. */
 export const RevocationCheck = token<(certificate: string) => boolean>('@steppe/agent-core/RevocationCheck');
 
 /** The parts of `close_ports` that every agent has. */
@@ -46,7 +46,7 @@ export const closedPortsModule = new ContainerModule(({ bind }) => {
   }));
 });
 
-/** For agents with the client role. */
+/** The parts of `close_ports` for agents with the client role. */
 export const closedNodeModule = new ContainerModule(({ bind }) => {
   provide(bind(Fingerprinter), { ports: ClosedPorts }, ({ ports }) => ({
     name: reservedName('closed-ports'),

@@ -48,7 +48,7 @@ export const lifecycleModule = new ContainerModule(({ bind }) => {
     { parts: many(Startable), added: optional(AddedServices), clock: Clock, logger: namedLogger('agent') },
     ({ parts, added, ...deps }) =>
       new Lifecycle(
-        // The agent stops the log itself, after the deactivations.
+        // The log is left out, because the agent stops it separately, after the deactivations.
         parts.filter((part) => !isLog(part)).map((part) => added?.attributed(part) ?? part),
         {},
         deps,

@@ -28,7 +28,7 @@ export const observabilityModule = new ContainerModule(({ bind }) => {
     json: config.logJson,
     includeLocation: config.logIncludeLocation,
     redact: AGENT_SECRET_KEYS,
-    // The programs are bundles, which run without `--enable-source-maps`.
+    // The programs are bundles that run without `--enable-source-maps`, so Node.js does not load their source maps.
     findSourceMap: anySourceMap(),
   }));
   provide(

@@ -8,7 +8,7 @@ import { earlierStall } from '../stalls/earlier-stall.js';
 import { StallReporting } from '../stalls/stall-reporting.js';
 import { StalledAgents } from './tokens.js';
 
-/** What an agent adds to the stall watch: the servers and its next process learn where it is stuck. */
+/** Extends the stall watch, so that the servers and the agent's next process learn where the agent is stuck. */
 export const stallsModule = new ContainerModule(({ bind }) => {
   const common = { config: AgentConfig, watch: StallWatch, logger: namedLogger('agent.profiling') };
   provide(bind(Startable), common, earlierStall);

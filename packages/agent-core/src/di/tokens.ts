@@ -66,15 +66,15 @@ export const HttpListenerSwitch = token<HttpListenerSwitch>('@steppe/agent/HttpL
 export type ErrorTable = http.ErrorTable;
 export const ErrorTable = token<http.ErrorTable>('@steppe/agent/ErrorTable');
 
-/** Bound by the server role. */
+/** Only the server role binds this token. */
 export type LocalMember = LocalMemberType;
 export const LocalMember = token<LocalMemberType>('@steppe/agent/LocalMember');
 
-/** Bound by the server role. */
+/** Only the server role binds this token. */
 export type TokenSubstitution = TokenSubstitutionType;
 export const TokenSubstitution = token<TokenSubstitutionType>('@steppe/agent/TokenSubstitution');
 
-/** Bound by the server role. */
+/** Only the server role binds this token. */
 export type StalledAgents = StalledAgentsType;
 export const StalledAgents = token<StalledAgentsType>('@steppe/agent/StalledAgents');
 
@@ -85,6 +85,6 @@ export const RequestAdmission = token<RequestAdmissionType>('@steppe/agent/Reque
 /** Closes an HTTPS connection whose client certificate is revoked. Only servers have it. */
 export const ClientCertificateCheck = token<(socket: TLSSocket) => void>('@steppe/agent-core/ClientCertificateCheck');
 
-/** What a pause would cost the agent as a server, and as a client. Each is bound if the agent has that role. */
+/** The guards that refuse a harmful pause of a server and of a client. Each is bound if the agent has that role. */
 export const ServerPauseGuard = token<PauseGuard>('@steppe/agent/ServerPauseGuard');
 export const ClientPauseGuard = token<PauseGuard>('@steppe/agent/ClientPauseGuard');

@@ -49,7 +49,7 @@ export class InstalledVersion extends DutyService {
       readFile(this.#file, 'utf8').catch(() => ''),
       signal,
     );
-    // The file is missing during an installation.
+    // The version is unknown during an installation, while the file is missing.
     const installed = /"([\w.+-]{1,40})"/.exec(text)?.[1] ?? 'unknown';
     const other = installed === BUILD.steppeVersion ? undefined : installed;
     if (other === this.#other) return;

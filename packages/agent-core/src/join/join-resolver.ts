@@ -95,8 +95,8 @@ export class JoinResolver {
       return { addresses, errors: [] };
     } catch (cause) {
       const error = errorMessage(cause);
-      const isNews = signal?.aborted !== true && this.#record(secretEntry, error);
-      logger[isNews ? 'warn' : 'debug']('failed to discover servers', { entry, error });
+      const isNewFailure = signal?.aborted !== true && this.#record(secretEntry, error);
+      logger[isNewFailure ? 'warn' : 'debug']('failed to discover servers', { entry, error });
       return { addresses: [], errors: [`${entry}: ${error}`] };
     }
   }

@@ -15,7 +15,7 @@ export interface AgentHost {
   readonly process: ProcessFacts;
   /** Installation directory with a trailing slash, which profiles remove from paths. By default, paths are complete. */
   readonly installFolder?: string;
-  /** Whether the process runs nothing but this agent, which may then wrap functions of Node.js. Default: no. */
+  /** Whether the process runs nothing but this agent, which may then wrap functions of Node.js. Default: false. */
   readonly ownsProcess?: boolean;
   /** Directory of the built web console. Without it, there is none. */
   readonly consoleFolder?: string;

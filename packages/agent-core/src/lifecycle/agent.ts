@@ -23,7 +23,7 @@ export interface AgentDeps {
   readonly reloadables: readonly Reloadable[];
   readonly output: LogOutput;
   readonly hub: LogHub;
-  /** The log's own part, which is not in the lifecycle. */
+  /** The component that starts and stops the log. It is not part of the lifecycle. */
   readonly log: Startable | undefined;
   readonly fatal: FatalErrors;
   readonly uncaught: UncaughtFailures;
@@ -147,7 +147,10 @@ export class Agent {
     return (this.#drained ??= this.#deps.shutdownDrain?.run(this.#stopping) ?? Promise.resolve(true));
   }
 
-  /** Asks the servers to wait for this node, because another agent follows at once. Call it before {@link stop}. Never rejects. */
+  /**
+   * Asks the servers to wait for this node, because its agent will be started again at once. Call it before
+   * {@link stop}. Never rejects.
+   */
   async announceRestart(): Promise<void> {
     await this.#deps.restartAnnouncer?.announce();
   }

@@ -25,7 +25,7 @@ interface LogOutputDeps {
  * The destinations of the log that Nomad's configuration describes: the terminal, the log ring, a rotated file and syslog.
  */
 export class LogOutput {
-  /** The terminal and the ring, which the log itself writes to. */
+  /** The options for the terminal and the log ring, to which the log writes directly. */
   readonly options: LogStreamOptions;
   readonly #clock: Clock;
   /** By the name of the failed output. */
@@ -84,7 +84,10 @@ export class LogOutput {
     if (this.#syslog !== undefined) hub.addSink(this.#syslog);
   }
 
-  /** Resolves when every line is on disk. @param closeLog - closes the log, whose errors the file and syslog still get */
+  /**
+   * Resolves when every line is on disk.
+   * @param closeLog - closes the log. The file and syslog still receive the errors that this causes
+   */
   async close(closeLog: () => Promise<void>): Promise<void> {
     this.#logger = undefined;
     for (const probe of this.#probes.values()) probe.cancel();
@@ -121,7 +124,7 @@ function openRing(
   return path === undefined ? new MemoryRing(options, deps) : new LogRing({ ...options, path }, deps);
 }
 
-/** The directory of the log ring; `undefined` if that is disabled or in memory. */
+/** The directory of the log ring, or `undefined` if the ring is disabled or in memory. */
 export function ringDirectory({ logRing, dataDir, devMode }: AgentConfig): string | undefined {
   if (!logRing.enabled || (logRing.path === '' && (devMode || dataDir === ''))) return undefined;
   return logRing.path || join(dataDir, 'logs');

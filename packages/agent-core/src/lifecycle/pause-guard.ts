@@ -2,16 +2,16 @@ import type { Allocation, Job } from '@steppe/domain';
 import { formatDurationMs } from '@steppe/values/internal';
 import { agentError } from '../routes/errors.js';
 
-/** Protects what a role of the agent would lose if its event loop stood still on purpose. */
+/** Refuses a deliberate pause of the event loop if the pause would harm a role of the agent. */
 export interface PauseGuard {
   /** @throws HEAP_SNAPSHOT_HARMFUL if a pause of this length would do harm */
   prepare(pauseMs: number): void | Promise<void>;
 }
 
-/** The time since a node's last heartbeat at the start of a pause, and until its next one afterwards. */
+/** Allows for the time between a node's last heartbeat and a pause, and between the pause and its next heartbeat. */
 const HEARTBEAT_GAP_MS = 30_000;
 
-/** @param harm - completes "the agent may stand still for 5s, and", and names a remedy */
+/** @param harm - completes the message "the agent may stand still for 5s, and", and names a remedy */
 export const harmfulPause = (pauseMs: number, harm: string): Error =>
   agentError('HEAP_SNAPSHOT_HARMFUL', formatDurationMs(Math.ceil(pauseMs / 1_000) * 1_000), harm);
 

@@ -33,7 +33,8 @@ export async function runAgentCommand(
   process: NodeJS.Process,
   create: AgentFactory,
 ): Promise<number> {
-  // This process is the agent's own, and extensions may create timers as soon as they are loaded.
+  // The agent owns this process, so it may track origins. It starts now, because extensions may create timers as soon
+  // as they are loaded.
   trackOrigins();
   const agentProcess = nodeProcess(process);
   const { failureCode = 1 } = agentProcess;

@@ -34,7 +34,9 @@ export const isSystemStopping = (): Promise<boolean> =>
     () => false,
   );
 
-/** Whether systemd stops the unit of this process in order to start it again; false if it does not answer. */
+/**
+ * Whether systemd is stopping the unit of this process in order to restart it. It is false if systemd does not answer.
+ */
 export const isUnitRestarting = (): Promise<boolean> =>
   Promise.all([
     captureProgram('systemctl', ['list-jobs', '--no-legend', '--full'], {

@@ -20,9 +20,12 @@ export interface TokenSubstitution {
 
 /** What a server knows of agents that are stuck. */
 export interface StalledAgents {
-  /** The RPC addresses of the servers that this one tells of its own stalls. */
+  /** The RPC addresses of the servers to which this server reports its own stalls. */
   otherServers(): readonly string[];
-  /** Sends a request, and answers in place of the agent if that is stuck. @throws AGENT_STALLED */
+  /**
+   * Sends a request, and answers in place of the target agent if it is stuck.
+   * @throws AGENT_STALLED
+   */
   guard(call: ApiCall, to: Destination, send: (signal: AbortSignal) => Promise<Reply>): Promise<Reply>;
 }
 
@@ -48,7 +51,10 @@ interface RelayOptions {
 
 /** Maximum number of hops: client, its server, a server of the other region or one connected to the node, the node. */
 const MAX_HOPS = 4;
-/** How long an agent that has announced a pause keeps its connection. Its own estimate is too low on a busy machine. */
+/**
+ * How long an agent that has announced a pause keeps its connection. The agent's own estimate is not used, because it
+ * is too low on a busy machine.
+ */
 const MAX_PAUSE_MS = 600_000;
 /** Only a starting server fails the call itself with `NO_LEADER`. Others send that error as an HTTP reply. */
 const TRY_NEXT_SERVER = ['RPC_UNREACHABLE', 'RPC_PEER_REFUSED', 'NO_LEADER'];

@@ -109,5 +109,8 @@ function decodeHead(json: Buffer): RelayHead | undefined {
   return success ? output : undefined;
 }
 
-/** A header of a reply whose agent stands still before it sends the body: the expected milliseconds. */
+/**
+ * A reply has this header if its agent will pause before it sends the body. The value is the expected pause in
+ * milliseconds.
+ */
 export const PAUSE_HEADER = 'X-Steppe-Pause-Ms';

@@ -8,9 +8,9 @@ import { nodeRequest } from './node-request.js';
 export const ADDRESSES_WAIT_MS = 300_000;
 
 const schema = nodeRequest({
-  /** That of the last reply, or empty. */
+  /** The version in the last reply, or empty in the first query. */
   version: name,
-  /** A node has one query for each of its tables. */
+  /** The firewall table that the query is for. A node runs one query for each of its tables. */
   table: v.picklist(['private', 'closed']),
 });
 export type AddressesQuery = Infer<typeof schema>;

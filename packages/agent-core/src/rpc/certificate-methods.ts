@@ -21,10 +21,10 @@ export interface IssuedCertificate {
 export type JoinEndpoint =
   | {
       readonly address: string;
-      /** The same for hosts outside its network, if that differs. */
+      /** The address for hosts outside the server's network, if it differs from `address`. */
       readonly outerAddress?: string;
       readonly pin: string;
-      /** The pin of the CA with which it issues certificates. */
+      /** The pin of the CA with which the server issues certificates. */
       readonly issuerPin: string;
     }
   | { readonly problem: string };

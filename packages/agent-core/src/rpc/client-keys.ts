@@ -6,7 +6,10 @@ import { reservedName } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
 import type { Reloadable } from '../reload/reloader.js';
 
-/** The IDs of a node's client keys, separated by commas. Servers keep a cluster key for as long as a node depends on it. */
+/**
+ * The node attribute that lists the IDs of its client keys, separated by commas. Servers keep a cluster key for as long
+ * as a node depends on it.
+ */
 export const CLIENT_KEYS_ATTRIBUTE = 'unique.steppe.client_keys';
 
 export const clientKeyId = (clientKey: Secret): string =>

@@ -103,7 +103,7 @@ export const NodeGetClientAllocs = defineRpcMethod<NodeProof & AllocationsQuery,
   'Node.GetClientAllocs',
   { callers, schema: allocationsQuery },
 );
-/** The replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. */
+/** Streams the replies to a query and to each `nextAllocationsQuery`, until `maxWaitMs` has passed. */
 export const NodeWatchAllocs = fleetMethod(
   defineRpcStream<NodeProof & AllocationsQuery, AllocationIndexes>('Node.WatchAllocs', {
     callers,
@@ -119,7 +119,7 @@ export const AllocGetAllocs = defineRpcMethod<
   schema: ALLOCATIONS_REQUEST,
 });
 const ALLOCATION_REQUEST = nodeRequest({ allocId: name, minIndex: count, onlyDeclaredTokens: option });
-/** One allocation that does not fit into a message, as the JSON of a list. */
+/** Streams an allocation that does not fit into one message, as the JSON of a list. */
 export const AllocRead = defineRpcStream<Infer<typeof ALLOCATION_REQUEST>>('Alloc.Read', {
   callers,
   items: 'bytes',

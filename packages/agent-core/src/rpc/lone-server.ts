@@ -14,14 +14,14 @@ export function keyringFile(config: AgentConfig): string | undefined {
   return directory && join(directory, 'serf.keyring');
 }
 
-/** Whether a server keeps to itself, because without a cluster key it could not tell other servers from strangers. */
+/** Whether a server must run alone, because without a cluster key it could not authenticate other servers. */
 export function staysAlone(config: AgentConfig): boolean {
   const { server, insecure, devMode, acl, addresses } = config;
   if (!server.enabled || insecure || !server.encrypt.isEmpty || existsSync(keyringFile(config) ?? '')) return false;
-  // The API of such an agent already gives every local process all rights.
+  // A dev agent without ACLs is exempt, because its API already gives every local process all rights.
   const isOnLoopback = [addresses.rpc, addresses.serf].every((remoteAddress) => isLocalPeer({ remoteAddress }));
   return !(devMode && acl.enabled !== true && isOnLoopback);
 }
 
-/** Whether a server cannot start, because it would stay alone although it shares its state with others. */
+/** Whether a server cannot start, because it shares its state with other servers but would have to run alone. */
 export const lacksClusterKey = (config: AgentConfig): boolean => staysAlone(config) && !isEmbedded(config);

@@ -16,7 +16,7 @@ export const NodeAnnounceRestart = defineRpcMethod<Infer<typeof ANNOUNCEMENT>, R
 
 const LOSSES_REQUEST = nodeRequest({ sinceIndex: count });
 
-/** What a restart has cost the calling node. */
+/** Lists the jobs that have lost allocations on the calling node during a restart. */
 export const NodeGetRestartLosses = defineRpcMethod<Infer<typeof LOSSES_REQUEST>, readonly RestartLoss[]>(
   'Node.GetRestartLosses',
   {

@@ -3,7 +3,7 @@ import { USAGE_REPORT } from '@steppe/domain/schema/internal';
 import { defineRpcMethod } from '@steppe/rpc';
 import { nodeRequest, type NodeProof } from './node-request.js';
 
-/** The latest usage of the calling node. The reply says how often the leader wants it. */
+/** Reports the latest resource usage of the calling node. The reply says how often the leader wants a report. */
 export const NodeReportUsage = defineRpcMethod<NodeProof & UsageReport, { readonly intervalMs: number }>(
   'Node.ReportUsage',
   {

@@ -8,7 +8,9 @@ import { join } from 'node:path';
 import { ringDirectory } from '../lifecycle/log-output.js';
 import { STUCK_THREAD } from './stall-report.js';
 
-/** The file with the stack of a stuck agent, beside its stored log; `undefined` if the agent stores no log. */
+/**
+ * The file that holds the stack of a stuck agent, beside its stored log. It is `undefined` if the agent stores no log.
+ */
 export function stallFileOf(config: AgentConfig): string | undefined {
   const directory = ringDirectory(config);
   return directory && join(directory, 'stall.json');
@@ -20,7 +22,7 @@ interface EarlierStallDeps {
   readonly logger: Logger;
 }
 
-/** Moves the stall in which the previous process has ended into the log and the profile `block`. */
+/** If the previous process has ended during a stall, adds that stall to the log and to the profile `block`. */
 export const earlierStall = ({ config, watch, logger }: EarlierStallDeps): Startable => ({
   name: 'earlier stall',
   phase: 'storage',

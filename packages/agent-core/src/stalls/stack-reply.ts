@@ -7,7 +7,7 @@ const STACK_PATH = /^\/v1\/agent\/pprof\/(block|goroutine)(?:\?|$)/;
 /** Whether a request asks for a profile that the stack of a stuck agent can answer. */
 export const asksForStack = (url: string): boolean => STACK_PATH.test(url);
 
-/** Answers such a request in place of the stuck agent. */
+/** Answers a request for a profile with the stack of a stuck agent, in that agent's place. */
 export async function stackReply(
   url: string,
   { stack, stalledMs, nowMs }: { readonly stack: readonly Frame[]; readonly stalledMs: number; readonly nowMs: number },
@@ -33,6 +33,6 @@ export async function stackReply(
   const result = isText
     ? ({ bytes: Buffer.from(text), contentKind: 'text' } as const)
     : await formatProfile(profile, format, kind);
-  // The names come from a node, which must not run scripts in the origin of this server.
+  // The function names in the reply come from a node, which must not be able to run scripts in this server's origin.
   return bytes(result.bytes, { ...profileHeaders(result), 'Content-Security-Policy': 'sandbox allow-scripts' });
 }

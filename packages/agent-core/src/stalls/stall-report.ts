@@ -13,18 +13,18 @@ const STACK = list(fields({ functionName: truncatedText(200), file: truncatedTex
 export const STUCK_THREAD = fields({ timeMs: count, durationMs: count, stack: STACK });
 
 const STALL_REPORT = fields({
-  /** `null` for a server without the client role, which its session identifies. */
+  /** The node's credentials. A server without the client role sends `null`, because its session identifies it. */
   node: v.nullable(fields({ nodeId, secretId: name })),
-  /** 0 ends the stall. */
+  /** The duration of the stall so far. 0 reports that the stall has ended. */
   stalledMs: count,
-  /** Empty if the agent serves no profiles. */
+  /** The stack is empty if the agent serves no profiles. */
   stack: STACK,
   /** The agent's `enable_debug`, which decides who may see the stack if there are no ACLs. */
   isDebugEnabled: v.boolean(),
 });
 export interface StallReport extends Infer<typeof STALL_REPORT> {}
 
-/** A thread of a stuck agent tells each server where that agent is. */
+/** Reports where an agent is stuck. A separate thread of that agent calls each server. */
 export const AgentReportStall = defineRpcMethod<StallReport, null>('Agent.ReportStall', {
   callers: ['server', 'client'],
   schema: request(STALL_REPORT),

@@ -1,4 +1,5 @@
-// Tells the servers where the agent is stuck. The stall watch starts this thread during a long stall, and ends it with `null`.
+// This thread reports to the servers where the agent is stuck. The stall watch starts it during a long stall, and sends
+// it `null` to end it.
 import type { StuckThread } from '@steppe/profiling/internal';
 import { Http2RpcClient } from '@steppe/rpc';
 import { noMetrics, silentLogger, SystemClock, SystemRandom } from '@steppe/runtime';

@@ -16,7 +16,7 @@ export interface StallReportingDeps {
   readonly self: () => RpcIdentity;
   readonly security: RpcSecurity;
   readonly client: ClientRuntime | undefined;
-  /** `undefined` without the server role. */
+  /** Lists the other servers. It is `undefined` without the server role. */
   readonly stalled: Pick<StalledAgents, 'otherServers'> | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -64,7 +64,7 @@ export class StallReporting implements Startable {
     const { config, watch, self, security, client, stalled } = this.#deps;
     const data: ReporterData = {
       self: self(),
-      // A copy of a machine would speak for the original.
+      // A copy of a machine must not report in the name of the original.
       node: client === undefined || client.heldBack() !== undefined ? null : proofOf(client),
       servers: stalled?.otherServers() ?? client?.servers() ?? [],
       tls: security.tls?.(),
@@ -76,7 +76,7 @@ export class StallReporting implements Startable {
     };
     if (isDeepStrictEqual(data, this.#given)) return;
     this.#given = data;
-    // A thread would receive buffers as plain arrays of bytes.
+    // Buffers are converted first, because a thread would receive them as plain arrays of bytes.
     const tls = data.tls && {
       ...data.tls,
       ca: String(data.tls.ca),

@@ -9,7 +9,10 @@ interface AllocationOutputOptions {
   readonly root: string;
   /** The names of all sinks. */
   readonly sinks: readonly string[];
-  /** Those that were added after the allocation began, so that they miss nothing of what rotation has deleted. */
+  /**
+   * The sinks that were added after the allocation began. Output that rotation has already deleted does not count as
+   * lost for them.
+   */
   readonly lateSinks: readonly string[];
 }
 

@@ -39,7 +39,10 @@ export function validateTls(config: AgentConfig, nowMs: number): readonly string
   return findings.map(({ message }) => message);
 }
 
-/** The errors of those TLS files that can be read, but not decoded. Unlike {@link validateTls}, this suits any user and any time. */
+/**
+ * The errors of TLS files that can be read but not decoded. Unlike those of {@link validateTls}, they depend neither on
+ * the user nor on the time.
+ */
 export const findUndecodableTlsFiles = (config: AgentConfig): readonly string[] =>
   tlsBlocks(config)
     .flatMap(filesOf)

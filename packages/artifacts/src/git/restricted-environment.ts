@@ -45,7 +45,7 @@ export async function createRestrictedEnvironment(
     HOME: home,
     GIT_CONFIG_GLOBAL: join(home, '.gitconfig'),
     GIT_CONFIG_NOSYSTEM: '1',
-    // A submodule or a redirect could lead a login to plain HTTP.
+    // Plain HTTP is forbidden, because a submodule or a redirect could otherwise send the login over it.
     ...(netrc !== '' &&
       !origins.some((origin) => origin.startsWith('http:')) && { GIT_ALLOW_PROTOCOL: 'https:ssh:git' }),
   };

@@ -53,7 +53,10 @@ class AllocationArtifacts implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #downloads: Pick<Downloads, 'run'>;
   readonly #present: Set<string>;
-  /** Those in the record. It lacks those in `secrets`, because a reboot empties that directory. */
+  /**
+   * The artifacts in the allocation's record. Artifacts in `secrets` are left out, because a reboot empties that
+   * directory.
+   */
   readonly #remembered: Set<string>;
 
   constructor(allocation: AllocHookContext, downloads: Pick<Downloads, 'run'>) {

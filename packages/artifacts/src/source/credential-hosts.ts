@@ -28,7 +28,10 @@ export class CredentialHosts {
     return !this.isRestricted || new RegExp(this.pattern).test(origin);
   }
 
-  /** Whether `.netrc` applies. Its entries name no scheme and no port, so a job could have them sent in plain text. */
+  /**
+   * Whether `.netrc` applies to a URL. Its entries name neither scheme nor port, so a job could otherwise have the
+   * credentials sent in plain text.
+   */
   mayLogIn(url: URL): boolean {
     return this.has(url) || (url.protocol !== 'http:' && !this.#isDiverted);
   }

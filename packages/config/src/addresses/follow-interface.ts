@@ -15,7 +15,7 @@ export function followInterface(loaded: LoadedConfig, interfaces: Interfaces): L
   const isOwn = client.options['network.own_address'] !== 'false';
   if (config.server.enabled || !isOwn || isIP(lost) === 0 || /^(?:[0.:]+$|127\.)/.test(lost)) return loaded;
   const present = interfaces();
-  // A private address that is only late must not give way to a public one.
+  // A private address is never replaced with a public one, because the private address may only be late to appear.
   const candidates = present
     .filter((each) => each.interface === client.networkInterface && !LINK_LOCAL.test(each.address))
     .filter(({ address }) => isIP(address) === isIP(lost) && isPrivateAddress(address) === isPrivateAddress(lost));
@@ -42,6 +42,6 @@ export function followInterface(loaded: LoadedConfig, interfaces: Interfaces): L
   };
 }
 
-/** An IPv6 address has many spellings. */
+/** Normalizes an address, because an IPv6 address has many spellings. */
 const canonical = (address: string): string =>
   isIP(address) === 6 ? new SocketAddress({ address, family: 'ipv6' }).address : address;

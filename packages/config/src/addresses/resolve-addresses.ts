@@ -61,7 +61,7 @@ function resolve(config: AgentConfig, interfaces: Interfaces, fallback: string):
     // Only servers take part in gossip.
     serf: config.server.enabled ? advertiseOf('serf') : config.advertise.serf,
   };
-  // A server with a public card beside its private one answers on both.
+  // A server with a public and a private network card listens on both.
   const addsOuter =
     outer !== '' &&
     config.server.enabled &&

@@ -16,14 +16,14 @@ export interface ConfigFiles {
  * `stat /etc/steppe: no such file or directory`.
  */
 export const diskFiles: ConfigFiles = {
-  readFile: (path) => told('open', path, () => decodeText(readFileSync(path))),
+  readFile: (path) => withPathError('open', path, () => decodeText(readFileSync(path))),
   listFiles: (directory) =>
-    told('open', directory, () =>
+    withPathError('open', directory, () =>
       readdirSync(directory, { withFileTypes: true })
         .filter((entry) => entry.isFile() || entry.isSymbolicLink())
         .map((entry) => entry.name),
     ),
-  isFolder: (path) => told('stat', path, () => statSync(path).isDirectory()),
+  isFolder: (path) => withPathError('stat', path, () => statSync(path).isDirectory()),
 };
 
 const REASONS: Readonly<Record<string, string>> = {
@@ -32,7 +32,7 @@ const REASONS: Readonly<Record<string, string>> = {
   EISDIR: 'is a directory',
 };
 
-function told<T>(call: string, path: string, run: () => T): T {
+function withPathError<T>(call: string, path: string, run: () => T): T {
   try {
     return run();
   } catch (error) {

@@ -147,7 +147,7 @@ const server = {
   raft_snapshot_interval: noEffect(duration('0s', { reload: true, wireText: true, nullByDefault: true })),
   raft_trailing_logs: noEffect(int(0, { reload: true, nullByDefault: true })),
   client_introduction: block({
-    /** Default: `strict` with ACLs, otherwise `warn`. */
+    /** The default is `strict` with ACLs, and `warn` without them. */
     enforcement: string('', { oneOf: ['none', 'warn', 'strict'] }),
     default_identity_ttl: duration('5m'),
     max_identity_ttl: duration('30m'),
@@ -166,7 +166,7 @@ const server = {
         batch_scheduler_enabled: bool(),
         service_scheduler_enabled: bool(),
       }),
-      /** Steppe only: each can only be true. */
+      /** Steppe only: these settings accept no other value than true. */
       safeguards: block(
         {
           hold_csi_volumes: nullableBool(true),
@@ -247,7 +247,7 @@ const client = {
   gc_inode_usage_threshold: int(70, FRACTIONAL),
   gc_max_allocs: int(50),
   gc_volumes_on_node_gc: bool(),
-  /** Steppe only: can only be true. */
+  /** Steppe only: this setting accepts no other value than true. */
   hold_host_volumes: nullableBool(true, { wire: false }),
   /** Steppe only: what the node does when its disk is nearly full. */
   disk_pressure: block(DISK_PRESSURE_SETTINGS, { wire: false }),
@@ -425,7 +425,7 @@ export const AGENT_SCHEMA = {
   server: block(server),
   client: block(client),
   acl: block({
-    /** `false` opens the API to other hosts, but never overrides a `true` of another source. */
+    /** An explicit `false` opens the API to other hosts, but never overrides a `true` from another source. */
     enabled: { ...bool(), default: undefined },
     token_ttl: duration('30s'),
     policy_ttl: duration('30s'),

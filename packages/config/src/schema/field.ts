@@ -35,7 +35,7 @@ export interface SecretField extends FieldBase {
 /** A boolean that later sources can only switch on. */
 export interface BoolField extends FieldBase {
   readonly kind: 'bool';
-  /** With `undefined`, readers can tell an absent setting from `false`. */
+  /** A default of `undefined` lets readers tell an absent setting from `false`. */
   readonly default: boolean | undefined;
   /** Whether the only other spellings are the strings `true`, `false`, `1` and `0`. */
   readonly isStrict?: boolean;

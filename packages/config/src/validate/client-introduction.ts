@@ -3,7 +3,10 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 const DEFAULT_KEY = 'server.client_introduction.default_identity_ttl';
 const MAX_KEY = 'server.client_introduction.max_identity_ttl';
 
-/** Without ACLs, whoever reaches the API could create an introduction, so requiring one is no protection. */
+/**
+ * The enforcement level in effect. Without ACLs, anybody who reaches the API could create an introduction token, so
+ * requiring one would be no protection.
+ */
 export function introductionEnforcement({ server, acl }: AgentConfig): 'none' | 'warn' | 'strict' {
   const level = server.clientIntroduction.enforcement.toLowerCase();
   if (level === 'none' || level === 'warn' || level === 'strict') return level;

@@ -2,7 +2,10 @@ import type { AgentConfig } from '../schema/agent-schema.js';
 
 const REGION = 'server.default_scheduler_config.safeguards';
 
-/** The key and the message of a setting that tries to turn off a safeguard. The files of 0.6.0 have them all as true. */
+/**
+ * Finds a setting that tries to turn off a safeguard, and returns its key and a message. The settings are still
+ * accepted as true, because the files of 0.6.0 contain them.
+ */
 export function safeguardProblem({ client, server }: AgentConfig): readonly [string, string] | undefined {
   const { holdCsiVolumes, keepMountFlags, haltDrains, haltRestarts, strictNamespaces } =
     server.defaultSchedulerConfig.safeguards;

@@ -21,11 +21,11 @@ export const containersModule = new ContainerModule(({ bind }) => {
       bind(builtIn),
       { agent: AgentConfig, options: ClientRuntimeOptions, clock: Clock, logger: namedLogger('client') },
       ({ agent, options: { environment = {}, stateFolder }, ...deps }) => {
-        const ofOptions = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
-        const config = agent.plugin.find((block) => block.name === name)?.config ?? ofOptions;
-        // A developer runs the images that were just built on the same machine.
-        const ofDev = agent.devMode && { shared_images: ['*'] };
-        return create({ config: { ...ofDev, ...blockOf(config) }, environment, stateFolder }, deps);
+        const fromOptions = name === 'docker' ? configOfOptions(agent.client.options) : undefined;
+        const config = agent.plugin.find((block) => block.name === name)?.config ?? fromOptions;
+        // A dev agent shares all images, because a developer runs images that were just built on the same machine.
+        const devDefaults = agent.devMode && { shared_images: ['*'] };
+        return create({ config: { ...devDefaults, ...blockOf(config) }, environment, stateFolder }, deps);
       },
     );
     bind(token).toService(builtIn);

@@ -326,7 +326,7 @@ export class Engine {
     return decodeValue(IDENTIFIED, await this.#client.json({ path: `/images/${name}/json` })).Id;
   }
 
-  /** @returns the user that the image names, possibly with a group; empty for none */
+  /** @returns the user that the image names, possibly with a group, or an empty string if it names none */
   async imageUser(id: string): Promise<string> {
     return decodeValue(IMAGE_USER, await this.#client.json({ path: `/images/${id}/json` })).Config.User;
   }

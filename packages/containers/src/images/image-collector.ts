@@ -5,7 +5,10 @@ import { engineStatus } from '../errors.js';
 
 export interface ImageCollectorDeps {
   readonly engine: Engine;
-  /** Other images may have been built on the node, and exist nowhere else. */
+  /**
+   * Whether the agent has fetched an image. Other images are never removed, because they may have been built on the
+   * node and exist nowhere else.
+   */
   readonly isFetched: (imageId: string) => boolean;
   readonly clock: Clock;
   readonly logger: Logger;

@@ -31,7 +31,7 @@ export interface ImageUser {
     'image' | 'forcePull' | 'imagePullTimeout' | 'load' | 'auth' | 'authSoftFail' | 'platform' | 'archive'
   >;
   readonly taskFolder: string;
-  /** That of its job. */
+  /** The namespace of the task's job. */
   readonly namespace?: string | undefined;
   /** Shows progress to the user. */
   readonly report: (progress: string) => void;
@@ -52,9 +52,12 @@ const PROGRESS_INTERVAL_MS = 2 * 60_000;
 const ACTIVITY_CHECK_MS = 10_000;
 const MISSING = /Error: image \S+ not found/;
 
-/** These stand in for a namespace in the record of pulls. No namespace has such a name. */
+/**
+ * `FETCHED` and the results of `keptImageKey` take the place of a namespace in the record of pulls. No namespace can
+ * have such a name.
+ */
 const FETCHED = '*';
-const keeperOf = (namespace: string, image: string): string => `${namespace} ${image}`;
+const keptImageKey = (namespace: string, image: string): string => `${namespace} ${image}`;
 
 /** Settings of an image that no task has asked for. */
 const PLAIN_IMAGE = {
@@ -84,15 +87,17 @@ export class Images {
     return matchesAny(this.#plugin.sharedImages, image);
   }
 
-  /** Whether the agent has brought an image to the node, so that it can get it again. */
+  /** Whether the agent has fetched an image itself, and can therefore fetch it again. */
   isFetched(imageId: string): boolean {
     return this.#pulled.has(FETCHED, imageId);
   }
 
-  /** Lets a task restart from the image that it already runs, even if the node's settings no longer share that. */
+  /**
+   * Lets a task restart from the image that it already runs, even if the node's settings no longer share that image.
+   */
   keep(image: string, imageId: string, namespace = ''): void {
     if (!this.isShared(image) && !this.#pulled.has(namespace, imageId))
-      this.#pulled.add(keeperOf(namespace, image), imageId);
+      this.#pulled.add(keptImageKey(namespace, image), imageId);
   }
 
   /**
@@ -111,7 +116,7 @@ export class Images {
     // The `latest` tag may have moved.
     const mayReuse = (!forcePull && !name.isLatest) || user.isPrefetched === true;
     const found = await engine.image(image);
-    const isKept = found !== undefined && this.#pulled.has(keeperOf(user.namespace ?? '', image), found);
+    const isKept = found !== undefined && this.#pulled.has(keptImageKey(user.namespace ?? '', image), found);
     if (found !== undefined && mayReuse && (isKept || this.isShared(image))) return found;
     if (!this.isShared(image)) return this.#requireOwn(name, user, mayReuse);
     if (load === '') await this.#pull(name, user);
@@ -143,7 +148,10 @@ export class Images {
     return id;
   }
 
-  /** @param before - the id that the name had before the pull. @returns the id that it has now */
+  /**
+   * @param before - the ID of the image with this name before the pull
+   * @returns the ID of the image that has the name now
+   */
   async #noteFetched(image: string, before: string | undefined): Promise<string> {
     const id = await this.#deps.engine.requireImage(image);
     if (id !== before) this.#pulled.add(FETCHED, id);

@@ -3,7 +3,7 @@ import type { LogEntry } from './log-decoder.js';
 
 const TIMESTAMP = /^\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d(?:\.\d{1,9})?(?:Z|[+-]\d\d:\d\d)(?= )/;
 const NANOSECONDS = /\.\d{9}/;
-/** Of the longest timestamp and its space. */
+/** The length of the longest timestamp, with the space after it. */
 const MAX_PREFIX_BYTES = 36;
 /** Far above the size at which engines split a line. */
 const MAX_ENTRY_BYTES = 1_048_576;

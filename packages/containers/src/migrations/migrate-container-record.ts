@@ -12,8 +12,8 @@ interface MigratedTask {
 }
 
 /**
- * Copies the records that 0.1.0 kept in the task's directory to the agent's, unless those already have one. The job could have
- * forged them, so the container is looked up by name, unless its ID is known.
+ * Copies the record that 0.1.0 kept in the task's directory to the agent's directory, unless the agent already has one.
+ * The job could have forged the record, so the container is looked up by name unless its ID is known.
  */
 export function migrateContainerRecord(
   { taskDir, driver, knownIds }: MigratedTask,

@@ -1,7 +1,7 @@
 import { DEFAULT_CAPABILITIES } from '@steppe/client/internal';
 import { startRefused } from '../errors.js';
 
-/** Those that engines give to every container. */
+/** The capabilities that engines give to every container. */
 const ENGINE_DEFAULTS = [...DEFAULT_CAPABILITIES, 'net_raw'];
 const OTHERS = `
   audit_control audit_read block_suspend bpf checkpoint_restore dac_read_search ipc_lock ipc_owner

@@ -4,7 +4,7 @@ import type { Fields } from '../settings/settings-reader.js';
 interface Limit {
   /** As the job calls it. */
   readonly setting: string;
-  /** Of `HostConfig`. */
+  /** The fields of `HostConfig` that enforce the limit. */
   readonly fields: readonly string[];
 }
 

@@ -91,17 +91,20 @@ export const ulimits = (limits: Readonly<Record<string, string>>): readonly obje
     return { Name: name, Soft: Number(soft), Hard: Number(hard) };
   });
 
-/** The limit on processes, where -1 means none, and a task's 0 means unset. @throws DRIVER_START_REFUSED */
+/**
+ * The limit on a container's processes. -1 means no limit, and 0 in a task means that it sets none.
+ * @throws DRIVER_START_REFUSED
+ */
 export function pidsLimit(
-  ofTask: number,
+  taskLimit: number,
   ofPlugin: number,
 ): { readonly limit: number; readonly warnings: readonly string[] } {
-  if (ofPlugin > 0 && ofTask > ofPlugin) {
+  if (ofPlugin > 0 && taskLimit > ofPlugin) {
     throw startRefused(
-      `pids_limit cannot be greater than nomad plugin config pids_limit: ${ofPlugin}; set pids_limit = ${ofTask} in the node's plugin`,
+      `pids_limit cannot be greater than nomad plugin config pids_limit: ${ofPlugin}; set pids_limit = ${taskLimit} in the node's plugin`,
     );
   }
-  const limit = ofTask > 0 ? ofTask : ofPlugin;
-  const warning = `pids_limit = ${ofTask} has no effect; this node limits the container to ${limit} processes`;
-  return { limit, warnings: ofTask < 0 && limit > 0 ? [warning] : [] };
+  const limit = taskLimit > 0 ? taskLimit : ofPlugin;
+  const warning = `pids_limit = ${taskLimit} has no effect; this node limits the container to ${limit} processes`;
+  return { limit, warnings: taskLimit < 0 && limit > 0 ? [warning] : [] };
 }

@@ -5,7 +5,7 @@ import type { SettingsReader } from './settings-reader.js';
 export const readIsolationSettings = (
   reader: SettingsReader,
 ): {
-  /** The default and the maximum of each container; -1 for no limit. */
+  /** The default and the maximum number of processes in a container, or -1 for no limit. */
   pidsLimit: number;
   allowForeignNamespaces: boolean;
   allowUnconfined: boolean;

@@ -38,7 +38,7 @@ export class FakeEngine {
   /** When the containers were created, Unix milliseconds. */
   createdMs = 0;
   isPodman = false;
-  /** Whether the engine has an image under every name. A pull makes it so. */
+  /** Whether the engine pretends to have an image under every name. A pull sets it to true. */
   hasImages = true;
   /** Addresses of containers by network. */
   networks: Readonly<Record<string, { readonly IPAddress: string }>> = { podman: { IPAddress: '10.88.0.5' } };

@@ -11,7 +11,7 @@ export const INSTANCE_RECORD = fields({
   pluginId: v.string(),
   type: v.string(),
   allocId: v.string(),
-  /** That of the allocation. */
+  /** The create index of the plugin's allocation. */
   createIndex: count,
   /** Where the plugin sees its base directory. */
   baseDir: v.string(),

@@ -21,7 +21,7 @@ const DENIED =
 
 export interface CatalogDeps {
   readonly source: ServiceSource;
-  /** Default: false, so that names without a namespace belong to the first. */
+  /** Whether a name without a namespace can resolve in any namespace. By default, it belongs to the first one. */
   readonly shareShortNames?: boolean;
   /** Whether the agent already reports that it reaches no server. */
   readonly isDisconnected?: () => boolean;
@@ -190,7 +190,7 @@ export class Catalog {
     return watch;
   }
 
-  /** A DNS reply has no room for the remedy. */
+  /** Logs why a short name did not resolve, because a DNS reply has no room for the remedy. */
   #explainUnshared(service: string): void {
     const [namespace] = this.#namespaces.find(([, { value }]) => value?.has(service) === true) ?? [];
     if (namespace === undefined) return;

@@ -16,7 +16,7 @@ const MAX_ALIASES = 3;
 const SERVICE = /^(.+)\.service(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?)$/;
 /** RFC 2782: `_NAME._TAG`. */
 const SRV_SUBJECT = /^_([^.]+)\._([^.]+)$/;
-/** That form needs no `service` before the datacenter or namespace. */
+/** An RFC 2782 name, which needs no `service` label before the datacenter or namespace. */
 const SHORT_SERVICE = /^((?:_[^.]+\.)?_[^.]+)(?:\.([^.]+)|(?:\.([^.]+)\.ns)?(?:\.([^.]+)\.dc)?)$/;
 /** `APP.NAMESPACE.app`, which leads to the ingress. */
 const APP = /^[^.]+\.[^.]+\.app$/;

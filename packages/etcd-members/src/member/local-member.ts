@@ -300,7 +300,10 @@ export class LocalMember {
     throw new SteppeError({ code: 'NO_QUORUM' }, `the etcd cluster has no quorum${cause}`);
   }
 
-  /** Gossip reports no departure of a server that it has pruned or reaped, and `steppe upgrade` would count it for ever. */
+  /**
+   * Forgets servers that have been removed. Gossip reports no departure for a server that it has pruned or reaped, so
+   * `steppe upgrade` would otherwise count that server for ever.
+   */
   async #forgetRemoved(): Promise<void> {
     const remembered = Object.entries(this.#stateFile.record?.servers ?? {});
     const listed = new Set(this.#deps.servers().map(({ id }) => id));

@@ -16,7 +16,7 @@ export function defineExtension<Config = Readonly<Record<string, unknown>>>({
 }: {
   /** A Standard Schema, synchronous or not. */
   readonly config?: ConfigSchema<Config>;
-  /** Has no effect, because mistakes are always errors. `false` is refused. */
+  /** This option has no effect, because mistakes are always errors. `false` is refused. */
   readonly strict?: boolean;
   readonly setup: Extension<Config>;
 }): (context: Call) => ReturnType<Extension> {

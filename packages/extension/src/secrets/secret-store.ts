@@ -64,7 +64,10 @@ export interface StoreListener {
 export interface StoredSecret {
   /** Reads, renews and replaces the secret until the signal is aborted. Never rejects. */
   follow(listener: StoreListener, signal: AbortSignal): Promise<void>;
-  /** Of the latest answer of `follow`, which may be one of an earlier agent; `undefined` if it is good or there is none. */
+  /**
+   * Describes how stale the latest answer of `follow` is, which may date from an earlier run of the agent. It returns
+   * `undefined` if that answer is current, or if there is none.
+   */
   staleness?(): Staleness | undefined;
   /** Tells `follow` that `isWatched` may have become true. */
   wake?(): void;

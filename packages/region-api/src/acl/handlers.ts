@@ -28,8 +28,8 @@ interface AclHandlersDeps {
   readonly reads: StateReads;
   readonly state: StateStore;
   readonly bootstrap: AclBootstrap;
-  /** Whether a caller with this address is neither on a server nor known to have a certificate. */
-  readonly isStranger: (address: string) => boolean;
+  /** Whether a caller with this address is untrusted: it is neither on a server nor known to have a certificate. */
+  readonly isUntrusted: (address: string) => boolean;
   readonly policies: AclPolicies;
   readonly roles: AclRoles;
   readonly tokens: AclTokens;
@@ -66,7 +66,7 @@ export function aclHandlers(deps: AclHandlersDeps): HandlersOf<typeof ACL_API> {
   };
 }
 
-async function bootstrap({ bootstrap: service, isStranger }: AclHandlersDeps, request: ApiRequest): Promise<Reply> {
-  const { index, value } = await service.run(await BOOTSTRAP_BODY.read(request), isStranger(request.callerAddress));
+async function bootstrap({ bootstrap: service, isUntrusted }: AclHandlersDeps, request: ApiRequest): Promise<Reply> {
+  const { index, value } = await service.run(await BOOTSTRAP_BODY.read(request), isUntrusted(request.callerAddress));
   return json(encodeAclToken(value), writeHeaders(index));
 }

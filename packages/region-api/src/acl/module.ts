@@ -105,13 +105,13 @@ export const aclModule = new ContainerModule(({ bind }) => {
       membership: Membership,
     },
     ({ config: { acl, enableDebug, tls, addresses }, membership, ...deps }) => {
-      const isStranger = (address: string): boolean => {
+      const isUntrusted = (address: string): boolean => {
         const remoteAddress = address.replace(/^::ffff:/, '');
         const ofServers = [...addresses.http.split(/\s+/), ...membership.members().map((member) => member.address)];
         const isOnServer = ofServers.some((localAddress) => isLocalPeer({ remoteAddress, localAddress }));
         return !isOnServer && !(tls.http && tls.verifyHttpsClient);
       };
-      return aclHandlers({ aclEnabled: acl.enabled === true, enableDebug, isStranger, ...deps });
+      return aclHandlers({ aclEnabled: acl.enabled === true, enableDebug, isUntrusted, ...deps });
     },
   );
   bind(EventSource).toConstantValue(EVENT_SOURCES.aclPolicies);

@@ -92,7 +92,7 @@ const ingressHandlers = (
   ingress: async (request) => {
     const named = namespaceOf(request.query);
     const own = [SERVICES, VARIABLES].map((table) => inNamespace({ table }, INGRESS_JOB.namespace));
-    // An app of any namespace can take or release a domain.
+    // All apps are watched, because an app in any namespace can take or release a domain.
     const targets = [{ table: APPS }, ...own, ...ROUTED.map((each) => inNamespace(each, named)), jobRow(INGRESS_JOB)];
     const read = await readRows(reads, request, targets);
     return json(shapes.encodeIngress(await resolveVisibleNamespaces(request, READ_JOBS)), readHeaders(read));

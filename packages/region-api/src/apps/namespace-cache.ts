@@ -13,14 +13,16 @@ export interface Dependencies {
 
 const MAX_NAMESPACES = 4_096;
 
-/** Keeps what has been derived from a namespace, so that changes in one cost nothing for the others. */
+/**
+ * Caches a value that is derived from each namespace, so that a change in one namespace does not recompute the others.
+ */
 export class NamespaceCache<T extends Dependencies> {
   readonly #state: StateStore;
   readonly #tables: readonly Table[];
   readonly #derive: (namespace: string) => T;
   readonly #entries = new LRUCache<string, { readonly stamp: string; readonly value: T }>({ max: MAX_NAMESPACES });
 
-  /** @param derive - reads the present state */
+  /** @param derive - computes the value of a namespace from the current state */
   constructor(state: StateStore, subject: 'apps' | 'instances', derive: (namespace: string) => T) {
     this.#state = state;
     this.#tables = subject === 'apps' ? [APPS, JOB_VERSIONS] : [APPS, JOBS, SERVICE_INSTANCES, ALLOCATIONS];

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 
 type Place = Pick<Node, 'attributes' | 'httpAddress'>;
 
-/** A node reports it, so it may be any text. */
+/** The outer address of a node, if it is valid. It is checked because the node may report any text. */
 export function outerAddressOf({ attributes }: Place): string | undefined {
   const address = attributes[OUTER_ADDRESS_ATTRIBUTE] ?? '';
   return isIP(address) === 0 || /^(?:127\.|0\.|169\.254\.|[0:]|fe[89ab].:)|%/i.test(address) ? undefined : address;
@@ -15,15 +15,18 @@ export function outerAddressOf({ attributes }: Place): string | undefined {
 
 const advertisedBy = ({ httpAddress }: Place): string => unbracketHost(httpAddress.replace(/:\d+$/, ''));
 
-/** A node behind NAT may only advertise its public address, without recording it as the outer one. */
+/**
+ * The address at which other networks reach a node. A node behind NAT may advertise its public address without
+ * recording it as its outer address.
+ */
 const reachedAt = (node: Place): string | undefined =>
   outerAddressOf(node) ?? (isPublicAddress(advertisedBy(node)) ? advertisedBy(node) : undefined);
 
 /**
- * Whether it is outside the servers' network: it advertises its outer address. A public address alone does not show that,
- * because the node may share a private network with the others too.
+ * Whether a node is outside the servers' network, which it shows by advertising its outer address. A public address
+ * alone is no evidence, because the node may also share a private network with the others.
  */
-const isApart = (node: Place): boolean => advertisedBy(node) === outerAddressOf(node);
+const isOutside = (node: Place): boolean => advertisedBy(node) === outerAddressOf(node);
 
 /** The node on which the ingress runs, or is about to. */
 export function findIngressNode(reader: StateReader): Node | undefined {
@@ -33,11 +36,11 @@ export function findIngressNode(reader: StateReader): Node | undefined {
   return newest && reader.get(NODES, newest.nodeId);
 }
 
-/** Where the ingress reaches an instance. Only a node's main address has an outer one. */
+/** The address at which the ingress reaches an instance. Only a node's main address has an outer counterpart. */
 export function routedAddress({ address }: Pick<StoredService, 'address'>, node?: Place, ingress?: Place): string {
   if (node === undefined || ingress === undefined || address !== node.attributes['unique.network.ip-address'])
     return address;
   const outer = reachedAt(node);
-  const isElsewhere = outer !== reachedAt(ingress) && (isApart(node) || isApart(ingress));
+  const isElsewhere = outer !== reachedAt(ingress) && (isOutside(node) || isOutside(ingress));
   return isElsewhere ? (outer ?? address) : address;
 }

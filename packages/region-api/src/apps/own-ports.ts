@@ -1,4 +1,5 @@
-// A job can write any address and port into a service. The ingress may connect only to those that are allocated to it.
+// A job can write any address and port into a service, so the ingress may connect only to the ports that are allocated
+// to that job.
 import type { AllocatedPort, Allocation } from '@steppe/domain';
 import { allPortsOf, INGRESS_JOB, type StoredService } from '@steppe/domain/internal';
 import { JOB_VERSIONS, type StateReader } from '@steppe/state';
@@ -20,7 +21,10 @@ export function encodeOwnPorts(
   return { OwnPorts, OwnsAddress: OwnPorts.length === 0 && hasNetworkAt(reader, allocation, address) };
 }
 
-/** Elsewhere, a local address leads to something else. An ingress on loopback shares its machine with all nodes. */
+/**
+ * Whether an allocation is on the same machine as the ingress. On any other machine, a local address would lead
+ * somewhere else. An ingress that listens on loopback shares its machine with all nodes.
+ */
 const isBesideIngress = (reader: StateReader, { nodeId }: Allocation): boolean =>
   [...reader.find(ALLOCATIONS, 'job', jobKey(INGRESS_JOB))].some(
     (each) =>
@@ -28,7 +32,7 @@ const isBesideIngress = (reader: StateReader, { nodeId }: Allocation): boolean =
       (each.nodeId === nodeId || portsOf(each).some(({ hostIp }) => isLoopback(hostIp))),
   );
 
-/** Whether it is the address of a network that the node or a driver has made for the allocation. */
+/** Whether an address belongs to a network that the node or a driver has created for the allocation. */
 function hasNetworkAt(reader: StateReader, allocation: Allocation, address: string): boolean {
   const { namespace, jobId: id, jobVersion, taskGroup, nodeId, networkStatus } = allocation;
   const node = reader.get(NODES, nodeId);

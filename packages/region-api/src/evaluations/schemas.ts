@@ -54,7 +54,7 @@ const EVALUATION_STUB = written(EVALUATION_WIRE, (schema) => {
 export const encodeEvaluationStub = (evaluation: Evaluation): object =>
   EVALUATION_WIRE.encodeFields(evaluation, STUB_FIELDS);
 
-/** By group. Nomad sends no causes. */
+/** The placement failures by group. Nomad's have no causes. */
 export const FAILED_PLACEMENTS = mapOf(
   written(
     FAILED_METRIC_WIRE,

@@ -52,7 +52,8 @@ export class EventHandlers implements HandlersOf<typeof EVENTS_API> {
       // Nomad: a request for all namespaces requires permission for each existing one.
       for (const { name } of namespacesOf(state.snapshot())) {
         if (filter.hasNamespaced) await READ_JOB_EVENTS.authorize(request, name);
-        // No pattern reaches the volumes there, and the stream leaves their events out.
+        // No namespace pattern grants access to the volumes in Steppe's own namespaces, and the stream omits their
+        // events.
         if (isOwnNamespace(name)) continue;
         if (hasTopic(query, 'CSIVolume')) await READ_CSI_VOLUME_EVENTS.authorize(request, name);
         if (hasTopic(query, 'HostVolume')) await READ_VOLUME_EVENTS.authorize(request, name);

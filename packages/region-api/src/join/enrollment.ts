@@ -95,7 +95,7 @@ export class Enrollment {
       ? this.#enrollServer(asked, authority)
       : this.#enrollNewNode(asked, token, from, authority));
     logger.info('issued a certificate to a joining machine', fields);
-    // The machine connects to the closed ports next.
+    // The machine is admitted now, because it connects to the closed ports next.
     await this.#deps.ports.admit(from);
     const digest = (state.get(NODE_SECRETS, asked.nodeId) ?? state.get(FORMER_NODES, asked.nodeId))?.digest;
     return digest ? { ...enrolled, proof: regionProof(digest, asked.request, enrolled.ca) } : enrolled;
@@ -221,5 +221,5 @@ function clientAddresses(remoteAddress: string, ofServers: readonly string[]): r
   return isIP(address) === 0 || includesAddress(ofServers, address) ? [] : [address];
 }
 
-/** A listener on `::` sees IPv4 addresses in the form of IPv6. */
+/** Removes the IPv6 prefix with which a listener on `::` reports IPv4 addresses. */
 export const sourceAddress = (remoteAddress: string): string => remoteAddress.replace(/^::ffff:(?=\d+\.)/i, '');

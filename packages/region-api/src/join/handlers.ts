@@ -139,7 +139,7 @@ export class JoinHandlers implements HandlersOf<typeof JOIN_API> {
       Role: asked.role,
       Servers: enrollment.servers().map(encodeServer),
       ...(introduction && { IntroductionToken: introduction.token.reveal(), NodePool: introduction.nodePool }),
-      // Without it, the `join` of 0.6.0 sets up a node whose namespaces share their images and DNS names.
+      // Without this field, the `join` of 0.6.0 sets up a node whose namespaces share their images and DNS names.
       StrictNamespaces: true,
       ...(proof && { RegionProof: proof }),
       ...(introduction?.nodeClass && { NodeClass: introduction.nodeClass }),

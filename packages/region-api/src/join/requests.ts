@@ -23,7 +23,7 @@ export interface EnrollmentRequest {
   /** A certificate request in PEM. */
   readonly request: string;
   readonly hosts: readonly string[];
-  /** Of a client that joins again; otherwise empty. */
+  /** The node ID of a client that joins again. It is empty for any other machine. */
   readonly nodeId: string;
 }
 

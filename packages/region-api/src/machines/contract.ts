@@ -5,7 +5,7 @@ import { defineResource } from '../resource.js';
 import { MACHINE_BODY } from './requests.js';
 import { MACHINE } from './schemas.js';
 
-/** Whoever writes a destination chooses where an operator's `ssh` logs in. */
+/** Writes need a management token, because a destination decides where an operator's `ssh` logs in. */
 const WRITE = { commonParameters: true, answeredBy: ONLY_LEADER_OF_REGION, acl: MANAGEMENT } as const;
 
 /** The SSH destinations of the region's machines, for `steppe machine`. Specific to Steppe. */

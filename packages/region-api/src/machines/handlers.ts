@@ -25,7 +25,7 @@ export const machineHandlers = ({ reads, state }: MachineHandlersDeps): Handlers
   write: async (request) => {
     const machine = await MACHINE_BODY.read(request);
     await state.transact((tx) => {
-      // A client that becomes a server too gets another key.
+      // When a client also becomes a server, the key of its row changes from the node ID to the server ID.
       if (machine.serverId !== '' && tx.get(MACHINES, machine.nodeId) !== undefined)
         tx.delete(MACHINES, machine.nodeId);
       tx.put(MACHINES, machine);

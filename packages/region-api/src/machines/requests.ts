@@ -25,7 +25,7 @@ export const MACHINE_BODY = decodedBody(
     if (serverId + nodeId === '' || !ID.test(serverId) || !ID.test(nodeId))
       throw apiError('BODY_INVALID', 'ServerID, NodeID or both must be given, as full IDs');
     if (isRemoved && serverId === '') throw apiError('BODY_INVALID', 'Removed needs a ServerID');
-    // Other people's workstations pass these to ssh.
+    // The values are checked, because other people's workstations pass them to ssh.
     if (![destination, login].every((each) => each === '' || isSshDestination(each)))
       throw apiError('BODY_INVALID', 'Destination and Login must be like root@10.0.0.11 or me@host:2222');
     return machine;

@@ -9,7 +9,10 @@ import { WORKER_CONFIGURATION_REQUEST } from './schemas.js';
 export const WORKERS_BODY = decodedBody(WORKER_CONFIGURATION_REQUEST, decodeWorkers);
 export const CONFIGURATION_BODY = decodedBody(accepted(SCHEDULER_CONFIGURATION_WIRE), decodeConfiguration);
 
-/** A caller that turns off a safeguard of 0.6.0 must not believe that it has. @throws BODY_INVALID */
+/**
+ * Refuses a request that turns off a safeguard of 0.6.0, so that its caller does not believe that it has succeeded.
+ * @throws BODY_INVALID
+ */
 function decodeConfiguration(body: Buffer): SchedulerConfiguration {
   const json = jsonBody(body);
   const safeguards = fieldsByLowerCaseName(fieldsByLowerCaseName(json)?.get('safeguards'));

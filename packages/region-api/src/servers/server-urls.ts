@@ -51,7 +51,7 @@ export class ServerUrls implements Startable {
     return this.#lists().text;
   }
 
-  /** `INNER=OUTER` for each of those servers that has two addresses, separated by spaces. */
+  /** Lists `INNER=OUTER` for each server that has two addresses, separated by spaces. */
   outerText(): string {
     return this.#lists().outerText;
   }

@@ -33,7 +33,7 @@ export interface WriteParameters {
 }
 
 interface VariableAccess extends VariableKey {
-  /** Of a task, which may read and list the variables of its own job. */
+  /** The identity claim of a calling task, which may read and list the variables of its own job. */
   readonly claim?: WorkloadClaim | undefined;
 }
 

@@ -48,10 +48,11 @@ export class AclBootstrap {
 
   /**
    * @param secret - the secret that the operator chose
-   * @param isStranger - whether the caller may be anybody, who then gets only a region that has nothing to lose
+   * @param isUntrusted - whether the caller may be anybody. Such a caller can bootstrap only a region that is not in
+   *   use yet
    * @throws ACL_REQUEST_INVALID, and what a transaction throws
    */
-  async run(secret: Secret | undefined, isStranger = false): Promise<Indexed<AclToken>> {
+  async run(secret: Secret | undefined, isUntrusted = false): Promise<Indexed<AclToken>> {
     const { state, clock, logger } = this.#deps;
     const resetIndex = this.#resetIndex();
     const refusal = this.#refusalOfFirst(secret);
@@ -59,7 +60,7 @@ export class AclBootstrap {
       const doneAtIndex = tx.get(ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY)?.modifyIndex;
       if (doneAtIndex === undefined && refusal !== undefined)
         throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, refusal);
-      if (doneAtIndex === undefined && isStranger && tx.rows(JOBS).length + tx.rows(VARIABLES).length > 0)
+      if (doneAtIndex === undefined && isUntrusted && tx.rows(JOBS).length + tx.rows(VARIABLES).length > 0)
         throw new SteppeError({ code: 'ACL_REQUEST_INVALID' }, IN_USE);
       const token = bootstrapToken(
         { doneAtIndex, resetIndex, secret },

@@ -9,7 +9,7 @@ export interface CommitDutyDeps {
   readonly logger: Logger;
 }
 
-/** A duty of the leader that hears of each row that changes. */
+/** A duty of the leader that is notified of each changed row. */
 export abstract class CommitDuty {
   readonly phase: Phase = 'work';
   protected readonly duty: Duty;
@@ -44,6 +44,6 @@ export abstract class CommitDuty {
   /** Called when a term ends, or a restore replaces the state. */
   protected abstract forget(): void;
 
-  /** @returns the pause until the next one, in milliseconds */
+  /** @returns the pause until the next round, in milliseconds */
   protected abstract round(signal: AbortSignal): Promise<number>;
 }

@@ -31,7 +31,10 @@ function isDropped({ releases }: AppRecord, name: string): boolean {
   return having.length > 0 && !having.some((each) => each === newest || each === serving);
 }
 
-/** A caller has stopped or purged the job. That pauses the task, unless the app no longer has it. */
+/**
+ * The state of a cron task after a caller has stopped or purged its job. The task is paused, unless the app no longer
+ * has it.
+ */
 export const afterStop = (app: AppRecord, task: StoredCronTask): StoredCronTask => ({
   ...task,
   state: task.state !== 'paused' && isDropped(app, task.name) ? 'removed' : 'paused',

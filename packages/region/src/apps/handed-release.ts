@@ -14,7 +14,7 @@ export interface HandedRelease {
   readonly kind: 'code' | 'values' | 'revert';
   /** The job version that it repeats. */
   readonly revertOf?: number | undefined;
-  /** Whether such a revert may change stored values. */
+  /** Whether a revert may change stored values. */
   readonly revertsValues?: boolean;
   readonly commit: string;
   readonly claimedAuthor: string;

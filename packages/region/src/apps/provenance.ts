@@ -1,9 +1,13 @@
-// What the servers attest about an app. Whoever may submit its job can forge everything else that a later deployment reads.
+// The facts that the servers attest about an app. Anybody who may submit the app's job can forge everything else that a
+// later deployment reads.
 import type { Job } from '@steppe/domain';
 import { BUILD_RULES, isAppService, namesBuildRules } from '@steppe/domain/apps/internal';
 import type { AppRecord, StoredRelease } from '@steppe/state/internal';
 
-/** An app is new if it begins under this leader, or leaves the rules of 0.3.0. Nothing leads back. */
+/**
+ * The oldest build rules that an app may claim after a write of its job. An app gets the current rules when it is
+ * created, or when it leaves the rules of 0.3.0, and it can never return to older ones.
+ */
 export function leastRulesAfter({ leastRules }: AppRecord, previous: Job | undefined, job: Job): number {
   const isNew = !isAppService(previous) || (leastRules === BUILD_RULES.legacy && namesBuildRules(job));
   return isNew ? BUILD_RULES.present : (leastRules ?? BUILD_RULES.present);
@@ -14,7 +18,10 @@ export function builderOf(submitter: StoredRelease['submitter']): string {
   return isManagement || accessorId === 'acls-disabled' ? 'management' : accessorId;
 }
 
-/** Completes a record that an earlier version of the servers has written. @param versions - those of its service */
+/**
+ * Completes a record that an earlier version of the servers has written.
+ * @param versions - the versions of the app's service job
+ */
 export function withProvenance(app: AppRecord, versions: readonly Job[]): AppRecord {
   return {
     ...app,

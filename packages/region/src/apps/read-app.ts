@@ -29,7 +29,7 @@ import {
 } from './releases.js';
 
 const MAX_STEPS = 20;
-/** Those of two releases, and room for paused ones. */
+/** This leaves room for the cron tasks of two releases, and for paused tasks. */
 const MAX_RECORDED_TASKS = 3 * MAX_CRON_TASKS;
 
 export const emptyApp = ({ namespace, id }: JobKey): AppRecord => ({
@@ -43,7 +43,10 @@ export const emptyApp = ({ namespace, id }: JobKey): AppRecord => ({
   succeededSteps: [],
 });
 
-/** The record of an app, with whatever has happened to its jobs since it was stored. Data of 0.4.0 has only the jobs. */
+/**
+ * Reads the record of an app, and adds the changes to its jobs since the record was stored. Data of 0.4.0 has only the
+ * jobs.
+ */
 export function readApp(reader: StateReader, key: JobKey): AppRecord | undefined {
   if (readNamespace(reader, key.namespace) === undefined) return undefined;
   const row = reader.get(APPS, jobKey(key));

@@ -69,7 +69,8 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
   const { author, release: handed } = cause;
   const before = syncApp(tx, given) ?? emptyApp(given);
   const previous = readJob(tx, given);
-  // A start registers the same release. Another one starts nothing, also if it is registered as a plain job.
+  // Only registering the same release again starts a stopped app. Another release leaves it stopped, even if it is
+  // registered as a plain job.
   const staysStopped = before.keepStopped && (handed !== undefined || !isSameRelease(previous, given));
   const step = readOpenStep(tx, before);
   // After a failed rollout or step, deploying the code that serves is a release too. Otherwise the failure would stay the last word.
@@ -153,7 +154,8 @@ function putHanded(
   const { cronJobs } = handed;
   const spec = handed.spec || (handed.kind === 'revert' ? readContent(tx, app, newest).spec : '');
   const cronNames = cronJobs.flatMap((job) => cronNameOf(job) ?? []);
-  // The other kinds copy a job, so their submitter does not answer for what it runs.
+  // Only a release of code has a builder. The other kinds copy a job, so their submitter is not responsible for what it
+  // runs.
   const builder = handed.kind === 'code' ? builderOf(submitterOf(author).submitter) : '';
   const release = putContent(
     tx,

@@ -1,4 +1,4 @@
-// No revert brings back a stored value by accident, because it may be a password that has been revoked.
+// These rules keep a revert from restoring a stored value by accident, because it may be a revoked password.
 import type { Job } from '@steppe/domain';
 import { isAppService, revertedValues } from '@steppe/domain/apps/internal';
 import type { StateReader } from '@steppe/state';
@@ -11,7 +11,10 @@ const envsOf = ({ taskGroups }: Job): readonly Readonly<Record<string, string>>[
 
 const changedBetween = (a: Job, b: Job): readonly string[] => revertedValues(envsOf(a), envsOf(b));
 
-/** For a revert whose caller has not chosen to change values. @throws JOB_REVERT_REFUSED */
+/**
+ * Refuses a revert that would change stored values, if its caller has not asked for that.
+ * @throws JOB_REVERT_REFUSED
+ */
 export function requireSameValues(current: Job, reverted: Job, version: number): void {
   const names = changedBetween(current, reverted).join(', ');
   if (names === '') return;
@@ -22,8 +25,12 @@ export function requireSameValues(current: Job, reverted: Job, version: number):
   );
 }
 
-/** A rollback may undo what the failed release has changed, but not the values that it has only carried. @returns the objection */
-export function judgeRollback(reader: StateReader, failed: Job, stable: Job): readonly string[] {
+/**
+ * Checks a rollback, which may undo the values that the failed release has changed, but not those that it has only
+ * carried over.
+ * @returns the objections to the rollback
+ */
+export function rollbackObjections(reader: StateReader, failed: Job, stable: Job): readonly string[] {
   const release = isAppService(failed) ? readApp(reader, failed)?.releases[0] : undefined;
   const before = release && jobVersions(reader, failed).find(({ version }) => version < release.version);
   if (before === undefined) return [];

@@ -34,7 +34,7 @@ export function recordPurge(tx: StateTransaction, job: Job, stamp: Stamp): void 
     if (name === undefined) return;
     putApp(tx, withCronTask(app, { ...afterStop(app, cronTaskOf(app, name)), jobVersion: NONE, release: NONE }));
   } else if (job.id === stepKey(key).id) {
-    // Whoever purges the step of an app that never got its service starts over.
+    // Purging the pre-deploy step of an app that has no service yet resets the record of succeeded steps.
     putApp(tx, { ...app, succeededSteps: [] });
   }
 }

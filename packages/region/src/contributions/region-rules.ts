@@ -10,7 +10,7 @@ import * as v from 'valibot';
 
 const RULE_ROW = fields({
   name: v.string(),
-  /** Whether it filters nodes, so that schedulers need it too. */
+  /** Whether the rule filters nodes, in which case schedulers need it too. */
   isFilter: v.boolean(),
 });
 interface RuleRow extends Infer<typeof RULE_ROW>, RowIndexes {}
@@ -32,12 +32,12 @@ interface RegionRulesDeps {
   readonly logger: Logger;
 }
 
-/** Remembers the admission rules and placement filters that a leader has had, so that no server skips one unnoticed. */
+/** Records the admission rules and placement filters that any leader has had, so that no server skips one unnoticed. */
 export class RegionRules implements Startable {
   readonly name = 'region-rules';
   readonly phase: Phase = 'work';
   readonly #state: StateStore;
-  /** By the names of this server's rules: whether each filters nodes. */
+  /** Maps the name of each of this server's rules to whether it filters nodes. */
   readonly #own: Map<string, boolean>;
   readonly #duty: Duty;
   #unlisten: (() => void) | undefined;
@@ -46,7 +46,8 @@ export class RegionRules implements Startable {
     this.#state = state;
     this.#own = new Map(admissions.map(({ name }) => [name, false]));
     for (const rule of placements) if (rule.isFeasible !== undefined) this.#own.set(rule.name, true);
-    // It runs once in each term, so that a rule can be retired before the leader loses it, without a refused job.
+    // The rules are recorded only once in each term. An operator can therefore retire a rule before removing it from
+    // the leader, and no job is refused in between.
     this.#duty = new Duty(
       { task: 'record the rules of extensions', whileLeading: leadership, round: () => this.#record() },
       deps,
@@ -86,6 +87,6 @@ export class RegionRules implements Startable {
   }
 }
 
-/** Why a server starts no work without a rule, and the remedy. */
-export const lackOf = ({ name }: RuleRow): string =>
+/** Explains why a server that lacks a rule starts no work, and names the remedy. */
+export const describeMissingRule = ({ name }: RuleRow): string =>
   `this server lacks the region's rule ${goQuote(name)}: load its extension on every server, or retire the rule with \`steppe operator api -X DELETE /v1/steppe/rule/${name}\``;

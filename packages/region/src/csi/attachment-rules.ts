@@ -70,7 +70,7 @@ export function decideClaim(reader: StateReader, allocation: Allocation, request
   if (attachment === undefined) return newAttachment(reader, volume, allocation, held.claim);
   if (attachment.status !== 'attached' || !serves(attachment, held.claim))
     return waiting(describeAttachment(attachment));
-  // Once the node is lost, it would be too late to record its writer.
+  // The writer must be recorded first, because that is no longer possible once the node is lost.
   if (attachment.heldBy === undefined && findHolder(reader, attachment, [held]) !== undefined)
     return waiting('the servers are recording the writer');
   const grant = grantOf(reader, { volume, attachment, request });

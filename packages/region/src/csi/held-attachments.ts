@@ -5,7 +5,7 @@ import { jobOfAllocation } from '../scheduling/job-rows.js';
 import { isNodeLost, type HeldClaim } from './claims.js';
 
 export function holdProblem({ namespace, volumeId, nodeId, usesController }: CsiAttachmentRow): string {
-  // The brackets of a volume with `per_alloc` are a pattern in a shell.
+  // The ID is quoted if necessary, because a shell would read the brackets of a `per_alloc` volume as a pattern.
   const volume = /^[\w.-]+$/.test(volumeId) ? volumeId : `'${volumeId}'`;
   const command = `steppe volume detach -force -namespace=${namespace} ${volume} ${nodeId}`;
   const failover = usesController
@@ -19,8 +19,8 @@ export const isHeld = (reader: StateReader, { heldBy, nodeId }: CsiAttachmentRow
   heldBy !== undefined && isNodeLost(reader, nodeId);
 
 /**
- * The writer that would keep an attachment if its node were lost. None is needed where detaching fences the node, or the
- * node stops the task by itself, unless the group has `replace = false`.
+ * Finds the writer that would keep an attachment if its node were lost. No such writer is needed if detaching fences
+ * the node, or if the node stops the task by itself, unless the group has `replace = false`.
  */
 export function findHolder(
   reader: StateReader,

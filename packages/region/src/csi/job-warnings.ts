@@ -27,7 +27,10 @@ function capabilityWarnings(reader: StateReader, namespace: string, request: Vol
   ];
 }
 
-/** The flags of the volume are secret, so a warning must not confirm a guess. */
+/**
+ * Warns about mount flags without comparing them with the volume's flags, which are secret. Otherwise a warning would
+ * confirm a guess.
+ */
 function flagWarnings(request: VolumeRequest): readonly string[] {
   const problem = mountFlagsProblem(request, []);
   return problem === undefined

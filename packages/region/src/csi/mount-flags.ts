@@ -7,10 +7,10 @@ const READ_ONLY_FLAGS: ReadonlySet<string> = new Set(['ro', 'noload', 'norecover
 /** These neither lift a restriction of the volume, nor name a server that would get its secrets. */
 const HARMLESS_FLAGS: ReadonlySet<string> = new Set('nosuid nodev noexec noatime nodiratime relatime sync'.split(' '));
 
-/** Why a job may not mount a volume with its flags. It may repeat those of the volume. */
-export function mountFlagsProblem({ mountOptions }: VolumeRequest, ofVolume: readonly string[]): string | undefined {
+/** Why a job may not mount a volume with the flags that it asks for. A job may always repeat the volume's own flags. */
+export function mountFlagsProblem({ mountOptions }: VolumeRequest, volumeFlags: readonly string[]): string | undefined {
   const flags = splitFlags(mountOptions?.mountFlags ?? []);
-  const [isHarmless, known] = [harmlessAmong(flags), new Set(splitFlags(ofVolume))];
+  const [isHarmless, known] = [harmlessAmong(flags), new Set(splitFlags(volumeFlags))];
   // The value may be a password.
   const name = flags.find((flag) => !isHarmless(flag) && !known.has(flag))?.split('=', 1)[0];
   if (name === undefined) return undefined;
@@ -23,9 +23,12 @@ export function mountFlagsProblem({ mountOptions }: VolumeRequest, ofVolume: rea
  */
 export function chooseMountFlags(
   ofJob: readonly string[],
-  ofVolume: readonly string[],
+  volumeFlags: readonly string[],
 ): { readonly mountFlags: readonly string[]; readonly stagingFlags: readonly string[] | undefined } {
-  const combine = (added: readonly string[]): readonly string[] => [...ofVolume, ...added.filter(harmlessAmong(added))];
+  const combine = (added: readonly string[]): readonly string[] => [
+    ...volumeFlags,
+    ...added.filter(harmlessAmong(added)),
+  ];
   const flags = splitFlags(ofJob);
   return {
     mountFlags: combine(flags),

@@ -17,7 +17,7 @@ export type VolumeSettings = Omit<
 /** An ID names directories on nodes. */
 const MAX_ID_BYTES = 128;
 const MAX_EXTERNAL_ID_BYTES = 1_024;
-/** Of a specification as JSON, and again of what the plugin adds to it. */
+/** The limit for a volume's specification as JSON. What the plugin adds to it has the same limit again. */
 export const MAX_VOLUME_BYTES = 64 * 1_024;
 
 const ACCESS_MODES: ReadonlySet<string> = new Set([

@@ -1,7 +1,7 @@
 import { parseRollback, sameSpecification } from '@steppe/domain/internal';
 import type { DeploymentChange, DeploymentView } from '@steppe/scheduler';
 import type { StateReader } from '@steppe/state';
-import { judgeRollback } from '../apps/reverted-values.js';
+import { rollbackObjections } from '../apps/reverted-values.js';
 import { objectionsOf, type Review } from '../jobs/admission/verdict.js';
 
 /** Applies admission rules, and the rule for stored values, to a rollback. If they object, the deployment still fails, and its description says why. */
@@ -17,7 +17,7 @@ export function reviewRevert(
   const isPointless = verdict.job !== revertTo && view.job !== undefined && sameSpecification(verdict.job, view.job);
   const reasons = [
     ...objectionsOf(verdict),
-    ...(view.job === undefined ? [] : judgeRollback(reader, view.job, revertTo)),
+    ...(view.job === undefined ? [] : rollbackObjections(reader, view.job, revertTo)),
     ...(isPointless ? ['admission rules turn it into the current job'] : []),
   ];
   if (reasons.length === 0) return { ...change, revertTo: verdict.job };

@@ -92,7 +92,7 @@ export interface RevertOptions extends JobAuthor {
   readonly version: number;
   /** The current version that the job must have. */
   readonly enforcePriorVersion?: number | undefined;
-  /** Whether it may change stored values. */
+  /** Whether the revert may change an app's stored values. */
   readonly revertsValues?: boolean;
 }
 

@@ -8,11 +8,14 @@ import { unreadableIn } from '../unreadable/unreadable-rows.js';
 interface Content {
   readonly what: string;
   readonly example: string;
-  /** The arguments of `steppe` that remove one. */
+  /** The arguments of the `steppe` command that removes one of these objects. */
   readonly command: string;
 }
 
-/** What the deletion of a namespace would orphan. Its other rows belong to these, or are collected. */
+/**
+ * Lists what the deletion of a namespace would orphan. Its other rows belong to these objects, or are garbage
+ * collected.
+ */
 export function contentsOfNamespace(reader: StateReader, namespace: string): readonly Content[] {
   const [range, flag] = [{ prefix: `${namespace}/` }, `-namespace=${namespace}`];
   const jobs = [...reader.range(JOBS, range)];

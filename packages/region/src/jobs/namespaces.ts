@@ -70,15 +70,15 @@ export class Namespaces {
         tx.delete(NAMESPACES, name);
         deleteUploadsOf(tx, name);
       });
-    // Any wait would let the caller's next write come first.
+    // Nothing is awaited unless it is necessary, because the caller's next write could otherwise overtake the deletion.
     return deleteManyUploads(this.#state, name, requireUnused)?.then(remove) ?? remove();
   }
 }
 
 /**
- * Before a namespace is deleted, deletes its uploads if they are too many to go with it.
+ * Deletes the uploads of a namespace in batches, if they are too many for the transaction that deletes the namespace.
  * @param isUnused - runs in each transaction
- * @returns a promise only if they are
+ * @returns a promise only if batches are needed
  */
 export function deleteManyUploads(
   state: StateStore,

@@ -47,7 +47,10 @@ const PARTS: readonly JobPart[] = [
   },
 ];
 
-/** With tags, a job keeps any number of versions. The newest ones go with the job. */
+/**
+ * The versions to delete in batches, because tags let a job keep any number of them. The newest versions are deleted
+ * together with the job.
+ */
 function earlierVersions(reader: StateReader, key: JobKey): readonly Identified[] {
   const versions = [...reader.find(JOB_VERSIONS, 'job', jobKey(key))].slice(0, -MAX_VERSIONS_AT_ONCE);
   return versions.map(({ version }) => ({ id: jobVersionKey(key, version) }));
@@ -82,20 +85,20 @@ export function isLargeJob(reader: StateReader, key: JobKey): boolean {
 
 /**
  * Does most of the work of {@link purgeJob} in batches. The job must be stopped, or its allocations are replaced.
- * @param isDoomed - runs in each transaction; default: true
+ * @param shouldDelete - runs in each transaction; default: true
  */
 export async function purgeJobParts(
   state: StateStore,
   key: JobKey,
   nowMs: number,
-  isDoomed?: (reader: StateReader) => boolean,
+  shouldDelete?: (reader: StateReader) => boolean,
 ): Promise<void> {
   for (const part of PARTS) {
     await writeInBatches(
       [...part.rows(state.snapshot(), key)],
       async (batch, options) => {
         const { index } = await state.transact((tx) => {
-          if (isDoomed?.(tx) !== false) for (const { id } of batch) part.remove(tx, id, nowMs);
+          if (shouldDelete?.(tx) !== false) for (const { id } of batch) part.remove(tx, id, nowMs);
         }, options);
         return index;
       },

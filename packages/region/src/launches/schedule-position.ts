@@ -51,7 +51,10 @@ export function firstOpenLaunch(
 /** The period of an earlier release counts as just too long to be skipped. */
 const periodOf = ({ launchMs, sinceMs = launchMs - MAX_PAUSE_MS - 1 }: Position): Period => ({ sinceMs, launchMs });
 
-/** Of a long period, only the last launch is skipped. Otherwise the job would stand still for as long. */
+/**
+ * The time from which launches are skipped. In a long period, only the last launch is skipped, because the job would
+ * otherwise pause for the whole period.
+ */
 const skippedFromMs = ({ sinceMs, launchMs }: Period): number =>
   launchMs - sinceMs <= MAX_PAUSE_MS ? sinceMs : launchMs;
 

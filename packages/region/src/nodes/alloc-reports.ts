@@ -229,7 +229,8 @@ function needsReplacement(reader: StateReader, job: Job, ended: Allocation): boo
   const groupIn = (version: Job | undefined) => version?.taskGroups.find(({ name }) => name === ended.taskGroup);
   if (ended.clientStatus === 'failed')
     return isReplaceable({ ...ended, nextAllocation: '' }, groupIn(job)?.reschedulePolicy);
-  // A node can apply `stop_on_client_after` in an outage that the servers do not notice. An old record of it does not say so.
+  // A node can apply `stop_on_client_after` during an outage that the servers do not notice, and an old record of the
+  // allocation does not show that.
   const mayStop = (groupIn(jobOfAllocation(reader, ended))?.disconnect?.stopOnClientAfterMs ?? 0) > 0;
   return ended.clientStatus === 'lost' || (mayStop && job.type === 'service');
 }

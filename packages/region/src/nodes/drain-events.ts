@@ -1,4 +1,5 @@
-// The node events that tell why a drain waits, or what it costs. `steppe node drain` recognizes them by their details.
+// The node events that explain why a drain waits, or what it costs. `steppe node drain` recognizes them by their
+// details.
 import type { Allocation } from '@steppe/domain';
 import type { Wait } from './drain-plan.js';
 import type { NodeEventInput } from './node-events.js';
@@ -17,9 +18,12 @@ export const haltEvent = (unhealthy: Allocation): NodeEventInput =>
     unhealthy_alloc: unhealthy.id,
   });
 
-/** An ordinary wait names no allocation, because one event for each would push all others out. */
-export const waitEvent = ({ allocation, isTroubled }: Wait): NodeEventInput =>
-  isTroubled
+/**
+ * The event for a drain that waits for a successor. An ordinary wait names no allocation, because one event for each
+ * allocation would push all other events out.
+ */
+export const waitEvent = ({ allocation, isFailing }: Wait): NodeEventInput =>
+  isFailing
     ? drainEvent(
         `Drain keeps ${label(allocation)} running because its replacement has not become healthy. It stops at the deadline, or with "steppe alloc stop ${shortId(allocation)}"; "steppe node drain -disable ${allocation.nodeId.slice(0, 8)}" keeps it`,
         { unreplaced_alloc: allocation.id },

@@ -35,7 +35,9 @@ interface GroupCapacity {
   readonly maxParallel: number;
 }
 
-/** The next step of an allocation. One that `stops first` migrates although it was to await a successor. */
+/**
+ * The next step of an allocation. With `stops first`, it migrates at once although it should have awaited a successor.
+ */
 interface Migration {
   readonly allocation: Allocation;
   readonly step: 'migrates' | 'awaits successor' | 'stops first';
@@ -44,7 +46,7 @@ interface Migration {
 /** An allocation that runs on until its successor is healthy. */
 export interface Wait {
   readonly allocation: Allocation;
-  readonly isTroubled: boolean;
+  readonly isFailing: boolean;
 }
 
 /** Next steps for all draining nodes. */
@@ -53,7 +55,9 @@ export interface DrainPlan {
   readonly migrate: ReadonlyMap<string, readonly Allocation[]>;
   /** By node ID: an unhealthy allocation for which the drain waits. */
   readonly halted: ReadonlyMap<string, Allocation>;
-  /** By node ID: one of the allocations that await their successors, a troubled one if there is any. */
+  /**
+   * By node ID: one of the allocations that await a successor. An allocation whose successor is failing is preferred.
+   */
   readonly waits: ReadonlyMap<string, Wait>;
   /** Allocations that await a successor although their drain has been canceled. */
   readonly released: readonly Allocation[];
@@ -104,7 +108,7 @@ const VOLUME_GRACE_MS = 120_000;
 interface NodeDrain {
   /** Allocations that must still stop. */
   readonly remaining: readonly Allocation[];
-  /** Those of them that run no CSI plugin. */
+  /** The allocations in `remaining` that run no CSI plugin. */
   readonly workloads: readonly Allocation[];
   readonly isForced: boolean;
   /** Whether all workloads leave now: at the deadline, or when only system allocations remain. */
@@ -122,7 +126,7 @@ class DrainPlanner {
   readonly jobs = new Set<string>();
   readonly halted = new Map<string, Allocation>();
   readonly waits = new Map<string, Wait>();
-  /** Those of the chosen allocations that do not simply migrate. */
+  /** The steps of the chosen allocations that do not simply migrate. */
   readonly steps = new Map<Allocation, Migration['step']>();
   readonly #reader: StateReader;
   readonly #nowMs: number;
@@ -261,7 +265,7 @@ class DrainPlanner {
       return this.#isAvailable(allocation, groups.get(version));
     };
     const successions = this.#successions(live, isAvailable);
-    // One that has or awaits a successor has had its turn, and counts as gone.
+    // An allocation that has or awaits a successor is already being moved, so it counts as gone.
     const counts = (each: Allocation): boolean => (successions.get(each.id) ?? 'none') === 'none';
     const chosen = groupMigrations(
       candidates.filter(counts).map((allocation) => ({ allocation, isAvailable: isAvailable(allocation) })),
@@ -280,7 +284,7 @@ class DrainPlanner {
     return [...candidates.filter(({ id }) => successions.get(id) === 'healthy'), ...chosen];
   }
 
-  /** By the ID of an allocation that awaits a successor. Also notes the waits. */
+  /** Maps the ID of each allocation that awaits a successor to that successor's progress. Also records the waits. */
   #successions(
     live: readonly Allocation[],
     isAvailable: (allocation: Allocation) => boolean,
@@ -290,10 +294,10 @@ class DrainPlanner {
       if (allocation.awaitsSuccessor !== true || isLeaving(allocation)) continue;
       const succession = successionOf(this.#reader, allocation, isAvailable);
       successions.set(allocation.id, succession);
-      const isTroubled = succession === 'troubled';
-      const waits = (isTroubled || succession === 'starting') && !this.#isNodeLeaving(allocation.nodeId);
-      if (waits && this.waits.get(allocation.nodeId)?.isTroubled !== true)
-        this.waits.set(allocation.nodeId, { allocation, isTroubled });
+      const isFailing = succession === 'failing';
+      const waits = (isFailing || succession === 'starting') && !this.#isNodeLeaving(allocation.nodeId);
+      if (waits && this.waits.get(allocation.nodeId)?.isFailing !== true)
+        this.waits.set(allocation.nodeId, { allocation, isFailing });
     }
     return successions;
   }
@@ -371,7 +375,7 @@ const isIdle = ({ clientStatus, deploymentStatus }: Allocation): boolean =>
 const usefulness = ({ allocation, isAvailable }: Candidate): number =>
   (isAvailable ? 2 : 0) + (allocation.deploymentStatus?.healthy === true ? 1 : 0);
 
-/** Among equals, one that has found no successor keeps its turn. */
+/** Among equally useful allocations, one that has found no successor stays first. */
 const leastUsefulFirst = (a: Candidate, b: Candidate): number =>
   usefulness(a) - usefulness(b) || Number(!a.allocation.awaitsSuccessor) - Number(!b.allocation.awaitsSuccessor);
 

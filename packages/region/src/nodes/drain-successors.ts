@@ -1,4 +1,4 @@
-// Allocations that a drain lets run on until their successors are healthy.
+// The rules for allocations that keep running during a drain until their successors are healthy.
 import type { Allocation, JobKey } from '@steppe/domain';
 import { follows, isServerTerminal, isTerminalAllocation, successorsOf } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
@@ -6,8 +6,8 @@ import { ALLOCATIONS, NODES } from '@steppe/state/internal';
 import { waitingEvaluations } from '../scheduling/job-activity.js';
 import { allocationsOfJob } from '../scheduling/job-rows.js';
 
-/** How far the successor of an allocation is. With `none`, the scheduler has had its turn and has not placed one. */
-export type Succession = 'healthy' | 'starting' | 'troubled' | 'none';
+/** The progress of an allocation's successor. `none` means that the scheduler has run and has not placed one. */
+export type Succession = 'healthy' | 'starting' | 'failing' | 'none';
 
 const CANCELED = 'alloc not needed because the drain was canceled';
 
@@ -28,16 +28,16 @@ export function successionOf(
   // A canary may have taken the only room, and serves once it is healthy.
   const canaries = later.filter((each) => each.deploymentStatus?.canary && !isHealthy(each) && !isServerTerminal(each));
   const awaited = [...successors, ...canaries];
-  if (awaited.length > 0) return awaited.every(isTroubled) ? 'troubled' : 'starting';
+  if (awaited.length > 0) return awaited.every(isFailing) ? 'failing' : 'starting';
   if (isBeingScheduled(reader, jobKeyOf(allocation))) return 'starting';
-  // There was room when the drain began, so nobody has been warned of an outage.
-  return later.some((each) => each.clientStatus === 'lost' && each.nextAllocation === '') ? 'troubled' : 'none';
+  // A lost successor counts as failing. There was room when the drain began, so nobody has been warned of an outage.
+  return later.some((each) => each.clientStatus === 'lost' && each.nextAllocation === '') ? 'failing' : 'none';
 }
 
 const isHealthy = ({ deploymentStatus }: Allocation): boolean => deploymentStatus?.healthy === true;
 
-/** Whether it has failed or is unhealthy, or is another attempt after a failure. */
-const isTroubled = ({ deploymentStatus, clientStatus, rescheduleTracker }: Allocation): boolean =>
+/** Whether a successor has failed, is unhealthy, or is another attempt after a failure. */
+const isFailing = ({ deploymentStatus, clientStatus, rescheduleTracker }: Allocation): boolean =>
   deploymentStatus?.healthy === false || clientStatus === 'failed' || rescheduleTracker !== undefined;
 
 function isBeingScheduled(reader: StateReader, job: JobKey): boolean {
@@ -55,10 +55,13 @@ export function isReleased(reader: StateReader, allocation: Allocation): boolean
   return node !== undefined && node.drain === undefined && !isBeingScheduled(reader, jobKeyOf(allocation));
 }
 
-/** The rows that give an allocation its slot back. A successor that has proved a newer version stays, as after a promotion. */
+/**
+ * The rows to write so that an allocation gets its slot back. A successor that is healthy with a newer version stays,
+ * as after a promotion.
+ */
 export function releaseWrites(reader: StateReader, allocation: Allocation, nowMs: number): readonly Allocation[] {
   const { awaitsSuccessor: _, ...released } = allocation;
-  // `alloc stop` or a deadline has ended its wait already.
+  // `alloc stop` or a deadline has already ended the allocation's wait.
   if (allocation.desiredTransition?.migrate === true) return [released];
   const stopped = successorsOf(allocation, [...allocationsOfJob(reader, jobKeyOf(allocation))])
     .filter((each) => !isHealthy(each) || each.jobModifyIndex === allocation.jobModifyIndex)

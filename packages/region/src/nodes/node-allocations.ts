@@ -88,11 +88,11 @@ export class NodeAllocations {
       known ??= now.count;
       const leftMs = deadline - this.#clock.monotonic();
       // A stale server may still have fewer or more allocations than the node knows.
-      const isNews = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
+      const hasChanged = minIndex === 0 || (now.index > minIndex && (now.newest > minIndex || now.count !== known));
       const isOtherEpoch = epoch !== undefined && epoch !== '' && epoch !== (now.epoch ?? epoch);
       const volumes = volumeStamp === undefined ? undefined : this.#stampVolumes(node.id);
       if (
-        isNews ||
+        hasChanged ||
         volumes?.volumeStamp !== volumeStamp ||
         hasMissed ||
         isRolledBack ||

@@ -152,9 +152,9 @@ export class NodeDrainer implements Startable {
         await this.#markBatch(allocations.slice(start, start + BATCH_SIZE), failed);
       }
       for (const [id, wait] of waits)
-        if (wait.isTroubled || !halted.has(id)) await this.#recordWait(id, waitEvent(wait));
+        if (wait.isFailing || !halted.has(id)) await this.#recordWait(id, waitEvent(wait));
       for (const [id, unhealthy] of halted)
-        if (waits.get(id)?.isTroubled !== true) await this.#recordWait(id, haltEvent(unhealthy));
+        if (waits.get(id)?.isFailing !== true) await this.#recordWait(id, haltEvent(unhealthy));
       return Math.min(recheckAtMs, retryAtMs);
     } catch (error) {
       failed(error);
@@ -169,16 +169,16 @@ export class NodeDrainer implements Startable {
     if (drain.isDone) logger.info('node drain complete', { node_id: id });
   }
 
-  /** Tells why a drain waits, unless that is the node's last event. */
+  /** Records why a drain waits, unless the node's last event already says so. */
   async #recordWait(nodeId: string, event: NodeEventInput): Promise<void> {
     const { state, clock } = this.#deps;
-    const isUntold = (reader: StateReader): boolean => {
+    const isUnrecorded = (reader: StateReader): boolean => {
       const node = reader.get(NODES, nodeId);
       return node?.drain !== undefined && node.events.at(-1)?.message !== event.message;
     };
-    if (!isUntold(state.snapshot())) return;
+    if (!isUnrecorded(state.snapshot())) return;
     await state.transact((tx) => {
-      if (isUntold(tx)) recordEvent(tx, nodeId, event, clock.now());
+      if (isUnrecorded(tx)) recordEvent(tx, nodeId, event, clock.now());
     });
   }
 
@@ -237,7 +237,7 @@ function markMigrations(tx: StateTransaction, ids: readonly string[], { nowMs, r
   );
 }
 
-/** Takes back the successors of allocations whose drain has been canceled. */
+/** Withdraws the successors of allocations whose drain has been canceled. */
 function releaseAllocations(tx: StateTransaction, ids: readonly string[], context: WriteContext): void {
   const released: Allocation[] = [];
   for (const id of ids) {

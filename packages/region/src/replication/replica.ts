@@ -31,7 +31,7 @@ export interface SharedRows<Row extends RowIndexes> {
   readonly isShared: (row: Row) => boolean;
   /** Whether this region still uses the row with this key, so that it must not be deleted. */
   readonly isUsed: (reader: StateReader, key: string) => boolean;
-  /** Deletes what is too much for `onDelete`, in transactions that each check `isUnused`. */
+  /** Deletes what would not fit into the transaction of `onDelete`, in batches that each check `isUnused`. */
   readonly beforeDelete?: (state: StateStore, key: string, isUnused: (reader: StateReader) => boolean) => Promise<void>;
   /** Deletes what belongs to a row, in the same transaction. */
   readonly onDelete?: (tx: StateTransaction, key: string) => void;

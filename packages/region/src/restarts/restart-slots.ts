@@ -192,7 +192,10 @@ const groupKey = ({ namespace, jobId, taskGroup }: Allocation): string => JSON.s
 
 const refused = (message: string): SteppeError => new SteppeError({ code: 'RESTART_SLOT_REFUSED' }, message);
 
-/** Timeouts alone must not take the last instances of an app out of service, as a restart would. */
+/**
+ * Whether an instance is only slow, and its app needs it. A restart for timeouts alone must not take the last instances
+ * out of service.
+ */
 function isSlowAndNeeded(reader: StateReader, { id, namespace, jobId }: Allocation): boolean {
   const rows = [...reader.find(SERVICE_INSTANCES, 'job', jobKey({ namespace, id: jobId }))].filter(
     (row) => !row.isDeleted,

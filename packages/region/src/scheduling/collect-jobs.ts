@@ -57,7 +57,8 @@ export async function collectJobs(state: StateStore, keys: readonly JobKey[], no
       } catch (error) {
         const [key, ...others] = batch;
         if (key === undefined || others.length > 0 || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
-        // One job with very many deployments, claims or versions must not end the collection of all others.
+        // The job is deleted in batches, so that its many deployments, claims or versions do not block the collection
+        // of all other jobs.
         await stop(key);
         await purgeJobParts(state, key, nowMs, (reader) => jobIfUnneeded(reader, key)?.stop === true);
         return deleteAll(batch, options);

@@ -9,7 +9,7 @@ import {
 } from '@steppe/scheduler';
 import { isSmallEvaluation, UnwrittenPlans } from '@steppe/scheduler/internal';
 import type { Leadership, StateStore } from '@steppe/state';
-import { lackOf, type RegionRules } from '../contributions/region-rules.js';
+import { describeMissingRule, type RegionRules } from '../contributions/region-rules.js';
 import { isQuickSearch } from './quick-search.js';
 import type { SchedulerThreads } from './threads/scheduler-threads.js';
 
@@ -17,7 +17,7 @@ export interface EvaluationRouterDeps extends SchedulerDeps {
   readonly threads: Pick<SchedulerThreads, 'areAvailable' | 'schedulerOf'>;
   readonly state: Pick<StateStore, 'snapshot'>;
   readonly leadership: Pick<Leadership, 'isLeader'>;
-  /** Default: no rule is missing. */
+  /** The region's rules. If they are absent, no rule counts as missing. */
   readonly regionRules?: Pick<RegionRules, 'missing'>;
   /** Default: {@link isQuickSearch}. */
   readonly isQuick?: typeof isQuickSearch;
@@ -52,10 +52,11 @@ export class EvaluationRouter {
     return {
       type,
       process: (evaluation, planner, options) => {
-        // The broker delivers the evaluation again, to a server that may have the filter. Stopping a job needs none.
+        // If this server lacks a placement filter, the broker redelivers the evaluation, possibly to a server that has
+        // it. Stopping a job needs no filter.
         const filter = this.#deps.regionRules?.missing().find(({ isFilter }) => isFilter);
         if (filter !== undefined && planner.state.job(evaluation.namespace, evaluation.jobId)?.stop === false)
-          return Promise.reject(new Error(lackOf(filter)));
+          return Promise.reject(new Error(describeMissingRule(filter)));
         // The thread only knows the region's state, which does not contain a planned job.
         if (evaluation.annotatePlan) return here.process(evaluation, planner, options);
         const isSmall = isSmallEvaluation(evaluation, planner.state);

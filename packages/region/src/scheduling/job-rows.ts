@@ -173,7 +173,11 @@ export function deletePurgedVersions(tx: StateTransaction, key: JobKey): void {
 /** The keys of this many versions and their sources fit into a commit, whatever their length. */
 export const MAX_VERSIONS_AT_ONCE = 64;
 
-/** Drops excess versions. @returns those that are deleted later, because allocations use them or they are too many */
+/**
+ * Drops excess versions.
+ * @returns the versions that must be deleted later, because allocations use them or because they are too many for one
+ *   commit
+ */
 function dropVersions(
   tx: StateTransaction,
   key: JobKey,
@@ -193,7 +197,10 @@ function dropVersions(
   );
 }
 
-/** Deletes the sources of versions, and those versions that no allocation uses. @returns the versions that remain */
+/**
+ * Deletes the source files of the given versions, and the versions that no allocation uses.
+ * @returns the versions that remain
+ */
 function deleteUnused(
   tx: StateTransaction,
   key: JobKey,

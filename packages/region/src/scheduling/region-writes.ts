@@ -88,7 +88,8 @@ export async function transactWithEvaluations(
       putEvaluations(tx, created.slice(0, inline));
       return { created, rest: created.slice(inline) };
     });
-  // An evaluation can rewrite the row of its job, whose size the job's owner decides.
+  // Even a few evaluations can be too large, because each can rewrite the row of its job, whose size the job's owner
+  // decides.
   const { index, value } = await write(MAX_INLINE_EVALUATIONS).catch((error: unknown) => {
     if (!isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
     return write(0);

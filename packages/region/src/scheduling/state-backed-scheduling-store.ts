@@ -158,7 +158,8 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
           const [step, ...others] = steps;
           const isAlone = step !== undefined && 'placed' in step && others.length === 0;
           if (!isAlone || !isSteppeError(error, 'STATE_TRANSACTION_TOO_LARGE')) throw error;
-          // Other jobs decide how many allocations make room for this one, so those must not keep it off the node.
+          // The evictions are written in batches. Their number depends on other jobs, which must not be able to keep
+          // this job off the node.
           await writeInBatches(step.evictions, (stops, each) =>
             commit(steps, each, { nodePreemptions: { [step.nodeId]: stops } }),
           );
@@ -235,13 +236,13 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       const node = reader.get(NODES, id);
       return node?.status === 'down' && node.gcVolumesOnNodeGc === true;
     };
-    // The users of a node decide how many volumes and claims it has.
+    // A node can have any number of volumes and claims, so they may not fit into one transaction.
     const snapshot = this.#state.snapshot();
-    const doomed = ids.flatMap((id) =>
+    const lostVolumes = ids.flatMap((id) =>
       losesVolumes(snapshot, id) ? [...snapshot.find(HOST_VOLUMES, 'node', id)] : [],
     );
-    await deleteClaimsOfVolumes(this.#state, doomed, (reader, { nodeId }) => losesVolumes(reader, nodeId));
-    await writeEach(this.#state, doomed, (tx, { id, nodeId }) => {
+    await deleteClaimsOfVolumes(this.#state, lostVolumes, (reader, { nodeId }) => losesVolumes(reader, nodeId));
+    await writeEach(this.#state, lostVolumes, (tx, { id, nodeId }) => {
       if (losesVolumes(tx, nodeId)) deleteVolume(tx, id);
     });
     await writeInBatches(
@@ -268,7 +269,8 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
       async (part) => {
         const { index } = await this.#state.transact((tx) => {
           const ended = part.flatMap((id) => tx.get(DEPLOYMENTS, id) ?? []).filter((each) => !isActiveDeployment(each));
-          // A replacement of an old version may have joined one since the collector read the state.
+          // The replacement of an allocation with an old version may have joined a deployment since the collector read
+          // the state.
           const used = deploymentsInUse(tx, ended);
           for (const { id } of ended) if (!used.has(id)) tx.delete(DEPLOYMENTS, id);
         });
@@ -281,13 +283,16 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
 
 const hasSuccessor = ({ nextAllocation }: Allocation): boolean => nextAllocation !== '';
 
-/** Whether an allocation of an evaluation was kept for its successor. A later collection finds it by that evaluation. */
+/**
+ * Whether an allocation of an evaluation was kept for its successor. A later collection finds that allocation through
+ * the evaluation.
+ */
 const hasKeptPredecessor = (reader: StateReader, evaluationId: string): boolean =>
   [...reader.find(ALLOCATIONS, 'evaluation', evaluationId)].some(
     (each) => hasSuccessor(each) && !holdsSlot(each, readJob(reader, { namespace: each.namespace, id: each.jobId })),
   );
 
-/** The ids of the deployments that have live allocations, in the jobs of the given ones. */
+/** The IDs of the deployments that have live allocations, among all deployments of the same jobs as the given ones. */
 function deploymentsInUse(reader: StateReader, deployments: readonly Deployment[]): ReadonlySet<string> {
   const jobs = deployments.map(({ namespace, jobId }) => ({ namespace, id: jobId }));
   const used = new Set<string>();

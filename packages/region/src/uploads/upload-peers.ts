@@ -8,9 +8,9 @@ export interface UploadPeer {
 
 /** Port: the other servers of the region, as holders of uploads. */
 export interface UploadPeers {
-  /** Those that count towards a majority, even if they are down. */
+  /** The servers that count towards a majority, even if they are down. */
   listVoters(): Promise<readonly UploadPeer[]>;
-  /** Those that are alive, the leader first. */
+  /** The servers that are alive, with the leader first. */
   alive(): readonly UploadPeer[];
   /** Streams the peer's own copy. */
   read(peer: UploadPeer, content: UploadContent, signal: AbortSignal): AsyncIterable<Uint8Array>;

@@ -108,7 +108,7 @@ export class RegionUsage implements Startable {
     const { isLeader } = leadership;
     if (isLeader) await this.#record(signal);
     else {
-      // The leader may be gone.
+      // A failure is expected here, because the leader may be gone.
       await abortable(this.#copy(signal), signal).catch((error: unknown) =>
         logger.debug('failed to update the history of usage', { error: errorMessage(error) }),
       );

@@ -15,7 +15,7 @@ export function appVolumeProblem(
   const owner = parseAppVolume(name);
   if (owner === undefined) return undefined;
   const isOf = (source: string, other: string): boolean => source.endsWith(`.${digestOf(other)}`);
-  // Names are unique on a node, so it would block that app.
+  // Volume names are unique on a node, so taking the name of another namespace's app would block that app.
   if (!isOf(name, namespace) && [...reader.rows(NAMESPACES)].some((each) => isOf(name, each.name)))
     return `the name ${name} is reserved for an app of another namespace`;
   const isSame = (source: string): boolean => isDeepStrictEqual(parseAppVolume(source), owner);

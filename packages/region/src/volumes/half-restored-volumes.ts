@@ -14,7 +14,8 @@ export function requireRestoredVolumes(reader: StateReader, job: Job): void {
     if (owner === undefined || [job.id, job.parentId].includes(partId(owner.app, COMMAND_PART))) continue;
     const entries = reader.get(APPS, jobKey({ namespace, id: owner.app }))?.volumes ?? [];
     const ids = entries.filter((each) => each.source === source).map(({ id }) => id);
-    // Only a rare record is worth a search of all volumes.
+    // Only a record with several IDs for one source can be half restored. That is rare, so other jobs skip the search
+    // of all volumes.
     if (ids.length < 2) continue;
     const volume = [...reader.rows(HOST_VOLUMES)].find((each) => each.namespace === namespace && each.name === source);
     if (!isHalfRestored(ids, volume) || startsNothing(job, readJob(reader, job))) continue;

@@ -40,7 +40,8 @@ export class NodeVolumes {
   /** @throws NODE_SECRET_MISMATCH, and what a transaction throws */
   async report(node: NodeCredentials, reports: readonly VolumeReport[]): Promise<void> {
     requireNodeSecret(this.#state.snapshot(), node.id, node.secret);
-    // The caller may have given up in the meantime.
+    // Finds the volume that still awaits a report. There may be none, because the caller may have given up in the
+    // meantime.
     const findAwaited = (reader: StateReader, { id, step }: VolumeReport): StoredVolume | undefined => {
       const volume = reader.get(HOST_VOLUMES, id);
       return volume?.nodeId === node.id && volume.step === step ? volume : undefined;

@@ -67,17 +67,20 @@ export function deleteVolume(tx: StateTransaction, volumeId: string): void {
   for (const { id } of tx.find(VOLUME_CLAIMS, 'volume', volumeId)) tx.delete(VOLUME_CLAIMS, id);
 }
 
-/** Does in batches what can be too much for {@link deleteVolume}. @param isDoomed - runs in each transaction */
+/**
+ * Deletes claims in batches, because they can be too many for {@link deleteVolume}.
+ * @param shouldDelete - runs in each transaction
+ */
 export async function deleteClaimsOfVolumes<Volume extends { readonly id: string }>(
   state: StateStore,
   volumes: readonly Volume[],
-  isDoomed: (reader: StateReader, volume: Volume) => boolean,
+  shouldDelete: (reader: StateReader, volume: Volume) => boolean,
 ): Promise<void> {
   const snapshot = state.snapshot();
   const claims = volumes.flatMap((volume) =>
     Array.from(snapshot.find(VOLUME_CLAIMS, 'volume', volume.id), ({ id }) => ({ id, volume })),
   );
   await writeEach(state, claims, (tx, { id, volume }) => {
-    if (isDoomed(tx, volume)) tx.delete(VOLUME_CLAIMS, id);
+    if (shouldDelete(tx, volume)) tx.delete(VOLUME_CLAIMS, id);
   });
 }

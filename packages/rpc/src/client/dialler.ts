@@ -178,7 +178,7 @@ function dialAdvice(address: string, error: unknown, tls: RpcTls | undefined, no
 /** Names the file that the peer has objected to. */
 function ownCertificate({ message }: PeerRefusedUs, tls: RpcTls | undefined, nowMs: number): string {
   if (tls?.certFile === undefined || !/^TLS failed|^the certificate/.test(message)) return '';
-  // An alert of TLS has only a code.
+  // A TLS alert has only a code, so the expiry date is read from the certificate.
   const date = message.includes('expired on') ? undefined : expiredOn(tls.cert, nowMs);
   return `; tls.cert_file is ${tls.certFile}${date === undefined ? '' : `, which expired on ${date}`}`;
 }

@@ -34,7 +34,7 @@ export interface RpcClientOptions extends RpcSessionOptions {
   readonly dialTimeoutMs?: number;
   /**
    * Called when an address refuses a connection, as closed ports do. Must not reject.
-   * @returns true to dial once more, or a known reason for the refusal, which the error then names
+   * @returns true to dial once more, or the known reason for the refusal, which is added to the error
    */
   readonly onRefused?: (address: string) => Promise<boolean | string>;
 }

@@ -39,8 +39,8 @@ export interface RpcSecurity {
    */
   readonly clientKeys?: () => readonly Secret[];
   /**
-   * Without TLS and other keys: a key that only this process has, for its calls to itself. A peer without it can only be a
-   * client on the same machine.
+   * A key that only this process has, for its calls to itself when there is neither TLS nor another key. A peer without
+   * this key is accepted only as a client on the same machine.
    */
   readonly ownKey?: Secret | undefined;
   /** Without TLS and keys: also accepts peers on other machines, without authentication. */

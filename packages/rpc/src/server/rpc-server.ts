@@ -97,7 +97,7 @@ export class RpcServer implements Startable {
   readonly #peerLogger: Logger;
   readonly #sessions = new Set<{ close(): void }>();
   readonly #trust = new PeerTrust();
-  /** Empty unless it runs. */
+  /** The listeners. The list is empty unless the server is running. */
   #servers: readonly TcpServer[] = [];
 
   constructor(options: RpcServerOptions, deps: RpcServerDeps) {

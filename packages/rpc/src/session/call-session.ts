@@ -39,7 +39,10 @@ export interface RpcStreamCallOptions extends RpcCallOptions {
    * the iteration fails the call. The iterator is closed if the call ends first.
    */
   readonly body?: AsyncIterable<Uint8Array>;
-  /** Asked when a ping times out during the call: for how long the peer may stand still and keep its session. Default: 0. */
+  /**
+   * Called when a ping times out during the call. It returns how long the peer may pause without losing its session.
+   * Default: 0.
+   */
   readonly expectedSilenceMs?: () => number;
 }
 

@@ -20,7 +20,7 @@ export function keepAlive(
   { onLost, onRoundTrip, expectedSilenceMs }: KeepAliveHooks,
 ): void {
   const openedMs = clock.monotonic();
-  // The peer acknowledges the settings at once.
+  // The peer acknowledges the settings at once, which gives a first round-trip time.
   if (onRoundTrip !== undefined) session.once('localSettings', () => onRoundTrip(clock.monotonic() - openedMs));
   const ping = (onPong: () => void): void => {
     if (session.destroyed) return;
@@ -46,8 +46,8 @@ export function keepAlive(
 }
 
 /**
- * Calls `ping` at each interval, unless the last ping is unanswered, and `onLost` if one times out.
- * @param expectedSilenceMs - extends the timeout while the peer is known to stand still
+ * Calls `ping` at each interval, unless the last ping is unanswered. Calls `onLost` if a ping times out.
+ * @param expectedSilenceMs - extends the timeout while the peer is known to be paused
  */
 export function startPinging(
   ping: (onPong: () => void) => void,

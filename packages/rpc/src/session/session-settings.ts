@@ -10,22 +10,27 @@ import type { Socket } from 'node:net';
 
 /** Flow-control window of one stream in bytes, which limits the memory that a stalled reader can use. */
 export const STREAM_WINDOW_BYTES = 1024 * 1024;
-/** Window for all replies of a session. Node.js grants more when data arrives, so a stalled stream blocks no others. */
+/**
+ * The flow-control window for all replies of a session. Node.js grants more when data arrives, so a stalled stream
+ * blocks no others.
+ */
 const REPLY_WINDOW_BYTES = 8 * STREAM_WINDOW_BYTES;
 /**
- * Window for all requests of a session. Node.js does not read while it waits to write, so two sides that both fill the
- * buffers of TCP would wait for each other for ever. This much fits into the default buffers, so the caller reads.
+ * The flow-control window for all requests of a session. Node.js does not read while it waits to write, so two sides
+ * that both fill their TCP buffers would deadlock. This window fits into the default buffers, so the caller keeps
+ * reading.
  */
 const REQUEST_WINDOW_BYTES = 256 * 1024;
-/** On a long link the window grows to carry this much, and so do the buffers of TCP. */
+/** On a link with high latency, the window grows to carry this rate. The TCP buffers grow with it. */
 const REQUEST_BYTES_PER_MS = 25_000;
 /** Larger DATA frames than the default of 16 KiB make bulk streams faster, and hardly affect interleaving. */
 const MAX_FRAME_BYTES = 64 * 1024;
 /** A call has five short headers. */
 const MAX_HEADER_BYTES = 4_096;
 /**
- * In megabytes, and out of reach. Beyond it, Node.js refuses every new stream. It counts our own unsent data, and that
- * of a reset stream for ever. What a peer can make us hold is bounded by the windows, and the limits on calls.
+ * The memory limit of a session in megabytes, set so high that it is never reached. Above the limit, Node.js refuses
+ * every new stream. It counts our own unsent data, and counts that of a reset stream for ever. The windows and the
+ * limits on calls bound what a peer can make us hold.
  */
 const SESSION_MEMORY_MB = 2 ** 32 - 1;
 
@@ -45,7 +50,10 @@ export function openServingSession(socket: Socket, maxConcurrentStreams: number)
   return session;
 }
 
-/** Returns a function that takes the round trips of a serving session. The shortest counts, because load lengthens the others. */
+/**
+ * Returns a function that sizes the request window of a serving session from its round-trip times. The shortest time
+ * counts, because load lengthens the others.
+ */
 export function fitRequestWindow(session: ServerHttp2Session): (roundTripMs: number) => void {
   let shortestMs = Number.POSITIVE_INFINITY;
   return (roundTripMs) => {

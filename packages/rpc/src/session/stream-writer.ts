@@ -2,7 +2,7 @@ import { Gate } from '@steppe/runtime';
 import type { Http2Session, Http2Stream } from 'node:http2';
 import { STREAM_WINDOW_BYTES } from './session-settings.js';
 
-/** Most calls fit into this, so they never wait for a turn. */
+/** The bytes that a stream may write before it has to wait for a turn. Most calls fit into this, so they never wait. */
 const FIRST_ALLOWANCE_BYTES = 64 * 1024;
 const MIN_ALLOWANCE_BYTES = 4 * 1024;
 
@@ -19,7 +19,10 @@ export class StreamWriter {
   readonly #gate = new Gate();
   /** Data that waits for a turn. */
   readonly #backlog: Uint8Array[] = [];
-  /** A piece keeps its whole buffer in memory, so this falls only when all has been sent. */
+  /**
+   * The bytes that this writer keeps in memory. A slice retains its whole buffer, so the count falls only when
+   * everything has been sent.
+   */
   #heldBytes = 0;
   #allowance = FIRST_ALLOWANCE_BYTES;
   #isEnding = false;
@@ -43,7 +46,7 @@ export class StreamWriter {
     return false;
   }
 
-  /** Resolves when all has been sent, or nothing more can be written. */
+  /** Resolves when everything has been sent, or when nothing more can be written. */
   waitForRoom(): Promise<void> {
     this.#gate.shut();
     return this.#gate.passed();
@@ -57,7 +60,10 @@ export class StreamWriter {
     else this.write([frame]);
   }
 
-  /** Ends the stream without the backlog, even within a frame. It is for calls whose other side reads no further. */
+  /**
+   * Ends the stream and drops the backlog, even in the middle of a frame. Use it when the other side has stopped
+   * reading.
+   */
   cutOff(): void {
     this.#gate.close();
     this.#backlog.length = 0;
@@ -91,7 +97,10 @@ export class StreamWriter {
     this.#onSent();
   };
 
-  /** A stream with unsent data asks for no turn, so a stalled reader takes nothing from the others. */
+  /**
+   * Queues this writer for a turn, unless its stream has unsent data. A stalled reader therefore takes no capacity from
+   * other streams.
+   */
   #queueUp(): void {
     const { session, writableLength } = this.#stream;
     if (session === undefined || writableLength > 0) return;
@@ -112,8 +121,9 @@ export class StreamWriter {
 }
 
 /**
- * Reports the room in the window of a session, once it has any, because then no earlier data waits for it. Node.js has
- * no event for this, so pings pace the checks. A closing session takes no pings, and is reported to have no room.
+ * Reports the free space in a session's window as soon as there is any, because no earlier data is waiting for it then.
+ * Node.js has no event for this, so pings pace the checks. A closing session accepts no pings, and is reported to have
+ * no space.
  */
 function whenWindowIsOpen(session: Http2Session, onOpen: (bytes: number) => void): void {
   setImmediate(() => {

@@ -16,8 +16,9 @@ export interface ListeningTimersOptions {
 }
 
 /**
- * {@link peerTimers} that run on {@link ListeningTime}, so that no stall of this process is blamed on a peer, however long
- * before the deadline it was. They need a ticker, so they are for deadlines that declare a peer dead, and not for calls.
+ * {@link peerTimers} that run on {@link ListeningTime}, so that a peer is never blamed for a stall of this process,
+ * even one long before the deadline. They need a ticker, so use them for deadlines that declare a peer dead, and not
+ * for single calls.
  */
 export class ListeningTimers {
   readonly #clock: Clock;

@@ -1,30 +1,37 @@
-/** A time in which the event loop of this thread did not turn. */
+/** A period in which the event loop of this thread was blocked. */
 export interface RecentStall {
-  /** In the time of `performance.now()`. */
+  /** When the stall ended, on the clock of `performance.now()`. */
   readonly endedAtMs: number;
   readonly durationMs: number;
-  /** Where it happened, once that is known. */
+  /** The place in the code where the stall happened, once it is known. */
   readonly place?: string;
 }
 
-/** Peers notice a stall at once, and connections that they have closed fail within this time after it. */
-const AFTERMATH_MS = { least: 2_000, most: 30_000 };
+/**
+ * How long after a stall it can still explain a failure. Peers notice a stall at once, and the connections that they
+ * have closed fail within this time.
+ */
+const ATTRIBUTION_MS = { least: 2_000, most: 30_000 };
 
-/** A stall concerns everything that runs in the thread, so its watchers are not injected. */
+/** The watchers are global instead of injected, because a stall affects everything that runs in the thread. */
 const watchers = new Set<() => RecentStall | undefined>();
 
-/** Makes the last stall that a watcher has seen known to {@link stallCause}, until the result is called. */
+/** Gives {@link stallCause} access to the last stall that a watcher has seen, until the returned function is called. */
 export function explainStalls(latest: () => RecentStall | undefined): () => void {
   watchers.add(latest);
   return () => void watchers.delete(latest);
 }
 
-/** A field for a message about a missed deadline, if this thread has just been stalled. A long stall explains for longer. */
+/**
+ * Returns a log field for a message about a missed deadline, if this thread has just been stalled. The longer the stall
+ * was, the longer it counts as the cause.
+ */
 export function stallCause(): { readonly cause: string } | undefined {
   const stall = [...watchers][0]?.();
   if (stall === undefined) return undefined;
   const { endedAtMs, durationMs, place } = stall;
-  if (performance.now() - endedAtMs > Math.min(AFTERMATH_MS.least + durationMs, AFTERMATH_MS.most)) return undefined;
+  if (performance.now() - endedAtMs > Math.min(ATTRIBUTION_MS.least + durationMs, ATTRIBUTION_MS.most))
+    return undefined;
   const cause = `this agent was stalled for ${(durationMs / 1_000).toFixed(1)}s`;
   return { cause: place === undefined ? cause : `${cause} ${place}` };
 }

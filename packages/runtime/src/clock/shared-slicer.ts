@@ -4,10 +4,11 @@ import type { Steps } from './steps.js';
 import { SystemClock } from './system-clock.js';
 
 /**
- * Waiting work is queued by kind, and the kinds get equal time. Thus, neither small replies (`short`), event streams
- * (`live`), requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
- * Those calls time out, and work that is `late` fails if it falls further behind, so both get extra time, which also slows
- * down whatever outruns them. So does a `handshake` of TLS, which may be that of a health probe.
+ * Waiting work is queued in lanes, which get equal time. Thus, neither small replies (`short`), event streams (`live`),
+ * requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
+ * Three lanes get extra time, which also slows down whatever outruns them: `rpc`, because those calls time out; `late`,
+ * because that work fails if it falls further behind; and `handshake`, because a TLS handshake may belong to a health
+ * probe.
  */
 export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake';
 
@@ -52,7 +53,7 @@ export class SharedSlicer {
     queued: { waiting: [], spentMs: 0 },
     handshake: { waiting: [], spentMs: 0 },
   };
-  /** Those that had the least time in the last turn come first. */
+  /** The queues, beginning with those that had the least time in the last turn. */
   readonly #queues = Object.values(this.#lanes);
   /** End of the current slice; `undefined` if there was no work in this turn. */
   #endMs: number | undefined;
@@ -148,7 +149,7 @@ export class SharedSlicer {
     queue.spentMs += this.#clock.monotonic() - startMs;
   }
 
-  /** Of the queues with waiting work, the one that has had the least time. */
+  /** The queue that has had the least time, among those with waiting work. */
   #nextQueue(): Queue | undefined {
     let least: Queue | undefined;
     for (const queue of this.#queues) {

@@ -68,7 +68,7 @@ export function withDefault<T>(serviceIdentifier: ServiceIdentifier<T>, create: 
   return { serviceIdentifier, optional: true, map: (bound: T | undefined) => bound ?? create() };
 }
 
-/** Injects the child of the root logger with this name. It is silent if no `Logger` is bound. */
+/** Injects the child of the root logger with this name, or a silent logger if no `Logger` is bound. */
 export function namedLogger(name: string): Injection<LoggerType> {
   return {
     serviceIdentifier: Logger,

@@ -8,7 +8,7 @@ export interface AwsCredentials {
   readonly sessionToken?: string | undefined;
 }
 
-/** `decodeAsciiText` of `@steppe/values`, on which this package does not depend. */
+/** The type of `decodeAsciiText`. Callers pass it in, because this package does not depend on `@steppe/values`. */
 type Decode = (bytes: Uint8Array, name: string) => string;
 
 /** The machine's keys, from the environment or the shared credentials file. @throws if the given profile has none */

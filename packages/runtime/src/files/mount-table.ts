@@ -19,7 +19,7 @@ export interface MountInfo extends Pick<Mount, 'mountpoint' | 'type'> {
   readonly deviceId: string;
   /** The path in the file system that appears at the mountpoint. */
   readonly root: string;
-  /** Of the mount, not of its file system: such as `ro,nosuid`. */
+  /** The flags of the mount, such as `ro,nosuid`. They differ from the options of its file system. */
   readonly flags: string;
   /** Whether it receives mounts from a master, to which it sends none. */
   readonly isSlave: boolean;

@@ -4,9 +4,10 @@ const MAX_START_MS = 1_000;
 const LARGE_MODULES = ['child_process', 'crypto', 'http2', 'https', 'zlib'];
 
 /**
- * Keeps V8's young generation at its size. Nearly all that loading allocates survives, so V8 would grow it by 15 MB or more,
- * for which an idle agent has no use. Only for programs that own their process: one that embeds an agent decides about its own heap.
- * @returns a function that lets it grow again once the given agent has started
+ * Keeps V8's young generation at its current size. Nearly everything that is allocated during loading survives, so V8
+ * would grow it by 15 MB or more, which an idle agent does not need. Call this only in programs that own their process.
+ * A program that embeds an agent decides about its own heap.
+ * @returns a function that lets the young generation grow again once the given agent has started
  */
 export function holdYoungGeneration(): <Agent extends { start(): Promise<void> }>(agent: Agent) => Agent {
   for (const name of LARGE_MODULES) process.getBuiltinModule(name);

@@ -9,8 +9,8 @@ export type HttpHandler<Request extends IncomingMessage = IncomingMessage> = (
 
 export interface HttpHandlerOptions<Request extends IncomingMessage = IncomingMessage> {
   /**
-   * Called first for each request. Any result but `true` is answered with 403, and an error with 500. Default: allows
-   * only callers on loopback that ask for a loopback name, and neither proxies nor the pages of other hosts.
+   * Called first for each request. Any result but `true` is answered with 403, and an error with 500. By default, only
+   * callers on loopback that ask for a loopback name are allowed. Proxies and the pages of other hosts are refused.
    */
   readonly authorize?: (request: Request) => boolean | Promise<boolean>;
 }
@@ -50,7 +50,10 @@ const LOCAL_NAME = /^(?:localhost|127\.\d+\.\d+\.\d+|0\.0\.0\.0|\[::1?\])$|\.loc
 
 const isLocalUrl = (url: string): boolean => URL.canParse(url) && LOCAL_NAME.test(new URL(url).hostname);
 
-/** A proxy or a browser on this machine can act for another host, whose name is then in `Host` or `Origin`. */
+/**
+ * Whether a request is local. The headers are checked too, because a proxy or a browser on this machine can act for
+ * another host, whose name is then in `Host` or `Origin`.
+ */
 const isLocal = ({ socket, headers }: IncomingMessage): boolean =>
   /^(::ffff:)?127\.|^::1$/.test(socket.remoteAddress ?? '') &&
   !Object.keys(headers).some((name) => PROXY_HEADER.test(name)) &&
@@ -63,7 +66,7 @@ export function createHttpHandler<Request extends IncomingMessage>(
   options: HttpHandlerOptions<Request>,
   { serve, logger }: HttpHandlerDeps<Request>,
 ): HttpHandler<Request> {
-  // A mistake here would leave the handler open to every process of the machine.
+  // The options are validated, because a misspelled one would leave the handler open to every process on the machine.
   const isValid = ([key, value]: readonly [string, unknown]): boolean =>
     key === 'authorize' && typeof value === 'function';
   if (typeof options !== 'object' || !Object.entries(options).every(isValid)) {

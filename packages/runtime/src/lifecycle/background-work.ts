@@ -8,7 +8,7 @@ export interface WorkOrigin {
 /** A `step` is a call that should end soon, a `task` runs as long as its owner, and a `request` waits for others. */
 export type WorkKind = 'step' | 'task' | 'request';
 
-/** Work that never ends must not fill the memory. */
+/** The list is bounded, so that work that never ends cannot fill the memory. */
 const MAX_LISTED = 100_000;
 const listed = new Set<BackgroundWork>();
 let overflow = 0;
@@ -46,7 +46,7 @@ export class BackgroundWork {
     return performance.now() - this.#sinceMs;
   }
 
-  /** Later calls do nothing. */
+  /** Removes the entry from the list. Later calls do nothing. */
   end(): void {
     listed.delete(this);
     if (this.#isUnlisted) overflow -= 1;
@@ -56,7 +56,7 @@ export class BackgroundWork {
   /** Ends the entry when `result` settles. @returns `result` itself */
   until<T>(result: Promise<T>): Promise<T> {
     const end = (): void => this.end();
-    // Extensions need not return a real promise.
+    // The result is wrapped, because an extension may return something other than a real promise.
     Promise.resolve(result).then(end, end);
     return result;
   }

@@ -8,7 +8,10 @@ export interface StackCall {
   readonly start: { readonly lineNumber: number; readonly columnNumber: number };
 }
 
-/** The stack of its construction. That takes a few microseconds, because positions are resolved only when they are read. */
+/**
+ * Captures the stack at its construction. That takes only a few microseconds, because positions are resolved when they
+ * are read.
+ */
 export class CallStack {
   #trace: { readonly stack?: unknown } | undefined = {};
   #calls: readonly StackCall[] = [];
@@ -22,7 +25,7 @@ export class CallStack {
     Reflect.set(Error, 'stackTraceLimit', limit);
   }
 
-  /** Innermost first, including the async functions that wait. */
+  /** The calls, innermost first, including the async functions that are waiting. */
   get calls(): readonly StackCall[] {
     if (this.#trace === undefined) return this.#calls;
     // V8 formats a stack on first access. This temporarily replaces its formatter to get the raw frames.
@@ -34,14 +37,14 @@ export class CallStack {
     } finally {
       Reflect.set(Error, 'prepareStackTrace', formatter);
     }
-    // The trace retains the receiver of each call.
+    // The trace is dropped, because it retains the receiver of each call.
     this.#trace = undefined;
     return this.#calls;
   }
 }
 
 const callOf = (site: NodeJS.CallSite, index: number, sites: readonly NodeJS.CallSite[]): StackCall => ({
-  // V8 names the executor of a promise after an assignment in or near it.
+  // The executor of a promise gets no name, because V8 would name it after an assignment in or near it.
   functionName: sites[index + 1]?.getFunctionName() === 'Promise' ? '' : (site.getFunctionName() ?? ''),
   url: site.getFileName() ?? '',
   lineNumber: (site.getLineNumber() ?? 0) - 1,

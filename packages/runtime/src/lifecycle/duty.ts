@@ -42,7 +42,7 @@ const FAULT_AFTER_MS = 30_000;
 const LOG_AGAIN_MS = 60_000;
 /** A new cause is logged at once, unless every failure has another text. */
 const MAX_LOGGED_CAUSES = 3;
-/** Enough to reach the service that owns a duty. */
+/** This many stack frames reach the service that owns a duty. */
 const ORIGIN_FRAMES = 2;
 
 /**
@@ -57,7 +57,7 @@ export class Duty {
   #term: AbortController | undefined;
   #running: Promise<void> | undefined;
   #round: ReturnType<DutyOptions['round']> = undefined;
-  /** Those that have not ended yet. */
+  /** The number of terms that have not ended yet. */
   #terms = 0;
   #unlisten: (() => void) | undefined;
 
@@ -147,9 +147,9 @@ export class Duty {
           logged.clear();
         }
         const cause = (error as Error | undefined)?.message || String(error);
-        const isNews = !logged.has(cause) && logged.size < MAX_LOGGED_CAUSES;
-        if (isNews) logged.add(cause);
-        logger?.[isNews ? 'warn' : 'debug'](`failed to ${task}`, { error: cause });
+        const isNewCause = !logged.has(cause) && logged.size < MAX_LOGGED_CAUSES;
+        if (isNewCause) logged.add(cause);
+        logger?.[isNewCause ? 'warn' : 'debug'](`failed to ${task}`, { error: cause });
         if (fault !== undefined || nowMs - failing.sinceMs >= FAULT_AFTER_MS)
           logger?.faults?.set(this, fault ?? `the agent fails to ${task}`);
         pauseMs = backoffMs(retry, failing.count, random?.next());

@@ -26,7 +26,7 @@ export class Operations {
 
   /**
    * Refuses new operations, and aborts the running ones. Resolves when they have ended.
-   * @param graceMs - the real time in which they may end by themselves
+   * @param graceMs - how long they may run on before they are aborted, in real time
    */
   async close(reason: Error, graceMs = 0): Promise<void> {
     this.#closedWith ??= reason;

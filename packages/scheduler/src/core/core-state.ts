@@ -7,9 +7,9 @@ export interface CoreState {
   jobs(): Iterable<Job>;
   nodes(): Iterable<Node>;
   deployments(): Iterable<Deployment>;
-  /** Whether a version of the job has a tag, for which the job is kept. */
+  /** Whether a version of the job has a tag. Such a job is not collected. */
   hasTag(job: JobKey): boolean;
-  /** Whether the job has claimed sticky volumes, for which it is kept. */
+  /** Whether the job has claimed sticky volumes. Such a job is not collected. */
   hasClaims(job: JobKey): boolean;
   lookup(): CoreLookup;
 }

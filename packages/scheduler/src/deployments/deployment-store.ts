@@ -9,7 +9,10 @@ export interface DeploymentView {
   readonly versions: readonly Job[];
   /** Allocations that belong to the deployment, including terminal ones. */
   readonly allocations: readonly Allocation[];
-  /** Those that are unhealthy and not stopped, which spares reading the others; default: found among them. */
+  /**
+   * The allocations that are unhealthy and not stopped. Passing them saves a search of `allocations`, which is the
+   * default.
+   */
   readonly unhealthy?: readonly Allocation[];
   /** All evaluations of the job. */
   readonly evaluations: readonly Evaluation[];

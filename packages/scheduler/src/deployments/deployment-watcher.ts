@@ -209,10 +209,10 @@ function nextStep(view: DeploymentView): DeploymentChange | undefined {
   const unmarked = unhealthyAllocations(view).filter(({ desiredTransition }) => desiredTransition?.reschedule !== true);
   if (unmarked.length > 0) return { allocations: unmarked.map((each) => withTransition(each, { reschedule: true })) };
   const seen = view.evaluations.reduce((highest, each) => Math.max(highest, seenIndex(each)), 0);
-  const isNews = view.allocations.some(
+  const hasNewHealthy = view.allocations.some(
     ({ deploymentStatus: health }) => health?.healthy === true && health.modifyIndex > seen,
   );
-  return isNews ? {} : undefined;
+  return hasNewHealthy ? {} : undefined;
 }
 
 /** When to reconcile a deployment even if nothing changes, in Unix milliseconds; `undefined` for never. */

@@ -2,7 +2,8 @@ import { token } from '@steppe/runtime/di';
 import type * as core from '../index.js';
 import type * as pool from '../pool/index.js';
 
-// These tokens are symbols too. Only a constructor's type lets an expression such as `WorkPool<Payload, Result>` take type arguments.
+// These tokens are symbols too. They have the type of a constructor, because only that lets an expression such as
+// `WorkPool<Payload, Result>` take type arguments.
 export type WorkPool<Payload = unknown, Result = unknown> = pool.WorkPool<Payload, Result>;
 /** The result of `createWorkPool`. `WorkPool<Payload, Result>` is the same token with these types. */
 export const WorkPool = token('@steppe/scheduler/WorkPool') as abstract new <Payload, Result>() => WorkPool<

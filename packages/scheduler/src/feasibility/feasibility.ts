@@ -20,7 +20,10 @@ export interface ClassFindings {
 }
 
 interface Placed extends Pick<VolumeUser, 'name' | 'claims'> {
-  /** Whether it is on the node already, so that it has its CSI volumes and its ports whatever has become of the node. */
+  /**
+   * Whether the allocation is already on the node, so that it keeps its CSI volumes and ports however the node has
+   * changed.
+   */
   readonly isInPlace?: boolean;
 }
 

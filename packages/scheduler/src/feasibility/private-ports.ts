@@ -6,7 +6,7 @@ import { resolveTarget } from './target.js';
 
 export const OPEN_PRIVATE_PORTS = 'private ports cannot be enforced';
 
-/** The host networks in which a group has private ports. The ingress itself refuses strangers at its own. */
+/** The host networks in which a group has private ports. The ingress guards its own ports itself. */
 export function privateNetworks(job: Job, group: TaskGroup, state: SchedulingState): readonly string[] {
   const labels = privateLabels(job, group, state.isServed?.(job.namespace) === true);
   if (labels.length === 0 || state.holdsPlace(job.namespace, job.id)) return [];
@@ -16,7 +16,10 @@ export function privateNetworks(job: Job, group: TaskGroup, state: SchedulingSta
     .flatMap(({ label, hostNetwork }) => (labels.includes(label) ? hostNetwork || DEFAULT_HOST_NETWORK : []));
 }
 
-/** A port on loopback needs no firewall. A node of 0.6.0 may only lack its upgrade, which must not hold up work. */
+/**
+ * Whether a node would leave private ports open in these networks. A port on loopback needs no firewall. A node of
+ * 0.6.0 is exempt, because a pending upgrade must not block placements.
+ */
 export const leavesOpen = (node: Node, networks: readonly string[]): boolean =>
   networks.length > 0 &&
   privatePortsProblem(node.attributes) !== undefined &&

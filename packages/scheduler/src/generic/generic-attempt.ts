@@ -144,7 +144,7 @@ export class GenericAttempt implements TentativeAttempt {
 
   #placeSuccessor(wanted: Wanted, current: Job): void {
     const { group, name, beside, isOptional, version } = wanted;
-    // An update may have stopped it.
+    // An update may already have stopped the allocation that the successor is for.
     if (beside === undefined || this.books.context.isStopped(beside)) return;
     const fits = (): boolean => this.books.stack(version?.job ?? current).select(group, { name }).node !== undefined;
     if (isOptional !== true || (!this.#failedSearches.has(group) && fits())) this.#place(wanted, current);

@@ -82,7 +82,7 @@ export class WorkerRequestHandler extends BrokerEvalSource implements Omit<Plann
     if (type === undefined) throw planJobNotFound(job.namespace, job.id);
     broker.pauseNackTimer(evalId, evalToken);
     try {
-      // The node may have opened after the evaluation was delivered.
+      // The node may have opened for placements after the evaluation was delivered.
       const isHeld = (): boolean => broker.opening.holds({ type, priority: plan.priority }, nodeIds);
       for (let isOverdue = false; !isOverdue && isHeld(); )
         isOverdue = await new Promise<boolean>((resolve) => broker.opening.onceChanged(resolve));

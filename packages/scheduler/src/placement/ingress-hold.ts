@@ -11,7 +11,7 @@ export interface IngressHold {
   /** On all addresses, because it listens on all. */
   readonly ports: readonly number[];
   readonly usage: Usage;
-  /** Whether it is kept for this allocation. */
+  /** Whether the resources are reserved for this allocation. */
   readonly isFor: (allocation: Allocation) => boolean;
 }
 
@@ -30,7 +30,10 @@ export function ingressHold(
   return { ports: [...staticPortsOf(group), ...assigned], usage: { ...totals, allocations: 1 }, isFor };
 }
 
-/** The ports that a job gets on no address of a node. The ingress shares the number of a dynamic port with nobody. */
+/**
+ * The ports that a job cannot get on any address of a node. The ingress never gets a dynamic port whose number another
+ * allocation uses.
+ */
 export function withheldPorts(
   state: SchedulingState,
   job: JobKey,

@@ -270,7 +270,7 @@ export class NodeStack {
     const known = this.#known;
     known.prepare(group, this.#context.changedNodes);
     known.forget(penaltyNodes);
-    // The nodes that a group has already must not fill its sample.
+    // More nodes may be skipped, so that the nodes that already run the group do not fill the whole sample.
     const maxSkipped = MAX_SKIPPED + (keepsApart(this.#job, group) ? (group.count ?? 1) : 0);
     const choice = new LimitSelector<number>({ limit: this.#limit(group), threshold: 0, maxSkipped });
     for (let seen = 0; seen < length && !choice.isOver; seen += 1) {

@@ -51,7 +51,7 @@ export class PlacementMetric {
   addScore(node: ScoredNode, spread: number, score: number): void {
     const best = this.#best;
     if (best.length === MAX_SCORES && score <= this.#leastKept) return;
-    // Of equal scores, the first one seen is kept.
+    // Among equal scores, the first one is kept.
     let at = best.length;
     while (at > 0 && (best[at - 1] as KeptScore).score < score) at -= 1;
     best.splice(at, 0, { node, spread, score });

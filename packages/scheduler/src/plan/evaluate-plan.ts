@@ -6,7 +6,7 @@ import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 import { ingressProblem } from './ingress-problem.js';
 import { latePlacements } from './late-placements.js';
-import { withMarkOf } from './plan-writes.js';
+import { withSuccessorMark } from './plan-writes.js';
 import { volumeConflicts } from './volume-conflicts.js';
 
 /** The part of a plan that can be committed, and why the rest was rejected. */
@@ -182,7 +182,7 @@ function duplicateAllocations(
   const names = new Set(live.filter((each) => !changed.has(each.id) && isPresent(each)).map(slotOf));
   for (const each of placed) {
     const before = known.get(each.id);
-    if (before !== undefined && isPresent(withMarkOf(before, each))) names.add(slotOf(each));
+    if (before !== undefined && isPresent(withSuccessorMark(before, each))) names.add(slotOf(each));
   }
   const duplicates = new Map<string, string>();
   for (const each of placed) {

@@ -4,7 +4,10 @@ import { ingressHold, usedWithHold } from '../placement/ingress-hold.js';
 import { capacityOf, exceededLimit } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
 
-/** What a plan takes from the ingress on a node; `undefined` if nothing. The plan may be older than the ingress. */
+/**
+ * Describes the reserved resources of the ingress that a plan would take on a node, or returns `undefined`. The plan
+ * may have been made before the ingress existed.
+ */
 export function ingressProblem(
   state: SchedulingState,
   plan: Plan,

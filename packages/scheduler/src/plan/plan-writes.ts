@@ -68,8 +68,11 @@ function stopped(allocation: Allocation, stop: AllocationStop): Allocation {
   };
 }
 
-/** Only the drainer decides whether an allocation awaits a successor, and it may have done so since the plan was made. */
-export function withMarkOf({ awaitsSuccessor }: Allocation, placed: Allocation): Allocation {
+/**
+ * Copies `awaitsSuccessor` from the stored allocation. Only the drainer sets that mark, and it may have done so since
+ * the plan was made.
+ */
+export function withSuccessorMark({ awaitsSuccessor }: Allocation, placed: Allocation): Allocation {
   if (placed.awaitsSuccessor === awaitsSuccessor) return placed;
   const { awaitsSuccessor: _, ...unmarked } = placed;
   return awaitsSuccessor === true ? { ...unmarked, awaitsSuccessor } : unmarked;
@@ -81,7 +84,7 @@ function updated(before: Allocation, placed: Allocation): Allocation {
   const isSameDeployment = placed.deploymentId === before.deploymentId;
   const goesAway = placed.clientStatus === 'unknown' && !isClientTerminal(before);
   return {
-    ...withMarkOf(before, placed),
+    ...withSuccessorMark(before, placed),
     ...((before.csiClaims ?? placed.csiClaims) && { csiClaims: before.csiClaims }),
     clientStatus: goesAway ? 'unknown' : before.clientStatus,
     allocStates: goesAway ? placed.allocStates : before.allocStates,

@@ -15,7 +15,7 @@ export interface ScoreOptions {
   readonly isPenalized: boolean;
   /** Whether allocations of a group avoid sharing a node. */
   readonly antiAffinity: boolean;
-  /** Whether that outweighs the fit. */
+  /** Whether the anti-affinity outweighs the fit. */
   readonly isKeptApart?: boolean;
   readonly ruleScores?: RuleScores | undefined;
 }
@@ -50,7 +50,7 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
     if (score !== 0) counted += 1;
   };
   if (antiAffinity) {
-    // Fits differ by at most 1, so whole points let the node with the fewest collisions win.
+    // Fit scores differ by at most 1, so a whole point for each collision lets the node with the fewest collisions win.
     const weight = isKeptApart ? use.collisions : (use.collisions + 1) / Math.max(1, count);
     add('job-anti-affinity', use.collisions === 0 ? 0 : -weight);
   }
@@ -66,7 +66,10 @@ export function ownScores(node: Node, use: NodeUse, context: PlacementContext, o
 export const meanScore = (sum: number, counted: number, spread: number): number =>
   spread === 0 ? sum / counted : (sum + spread) / (counted + 1);
 
-/** Whether a group takes the nodes with the fewest of its allocations. Its own affinities and spreads decide instead. */
+/**
+ * Whether a group prefers the nodes with the fewest of its allocations. If it has affinities or spreads, those decide
+ * instead.
+ */
 export const keepsApart = (job: Job, group: TaskGroup): boolean =>
   prefersDifferentNodes(job, group) &&
   affinitiesOf(job, group).length + job.spreads.length + group.spreads.length === 0;

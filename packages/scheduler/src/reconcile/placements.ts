@@ -40,7 +40,7 @@ export interface Present {
   readonly canaries: ClassifiedAllocations;
   /** All others, before the surplus was removed. */
   readonly others: ClassifiedAllocations;
-  /** Those of `others` that keep their slot. */
+  /** The allocations in `others` that keep their slot. */
   readonly kept: readonly Allocation[];
   /** What has to change in those that are kept. */
   readonly versions: VersionChanges;

@@ -62,7 +62,8 @@ export function reconcileGroup(input: GroupInput): GroupChanges {
     ...outgoingStops(outgoing, { names, staying: holders }, input),
   ];
   const successors = wantedSuccessors({ staying: holders, inPlace: versions.inPlace }, input)
-    // The canary may need the only room, and its deployment must not look blocked for that.
+    // A successor is optional while there are canaries. A canary may need the only free room, and that must not make
+    // its deployment look blocked.
     .map((each) => ({ ...each, isOptional: isCanarying(progress) }));
   // A plan writes each allocation at most once.
   const changed = new Set([...stops.map(({ allocation }) => allocation), ...versions.inPlace]);

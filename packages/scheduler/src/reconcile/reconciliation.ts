@@ -28,9 +28,9 @@ export interface Wanted {
   readonly isReschedule: boolean;
   /** Whether it is a canary, which runs alongside the allocations of the old version. */
   readonly isCanary?: boolean;
-  /** The allocation that runs on until this one is healthy. */
+  /** The allocation that keeps running until this one is healthy. */
   readonly beside?: Allocation;
-  /** Whether it is simply left out if it finds no node. */
+  /** Whether the allocation is left out, without a placement failure, if no node has room for it. */
   readonly isOptional?: boolean;
   /** The version of the job that is placed; default: the current one. */
   readonly version?: PlacedVersion;

@@ -12,9 +12,10 @@ export const outgoingOf = (allocations: readonly Allocation[]): ReadonlySet<Allo
   new Set(allocations.filter((each) => !isServerTerminal(each) && successorsOf(each, allocations).length > 0));
 
 /**
- * Stops those of them that are marked for migration or no longer run. So it does if the group has given up their name, or a
- * newer version has proved itself under it, because a deployment leaves nothing old behind.
- * @param names - names in use after the plan
+ * Stops the outgoing allocations that are marked for migration or no longer run. An allocation is also stopped if its
+ * group has given up its name, or if a newer version is healthy under that name, because a deployment must leave no old
+ * version behind.
+ * @param names - the names in use after the plan
  */
 export function outgoingStops(
   outgoing: ReadonlySet<Allocation>,
@@ -37,9 +38,9 @@ export function outgoingStops(
 }
 
 /**
- * The successors to place. Each has the version of its allocation, so that a drain rolls out nothing.
+ * The successors to place. Each has the same version as its predecessor, so that a drain rolls out no update.
  * @param staying - the allocations that keep their slots and are not replaced
- * @param inPlace - those that the plan updates
+ * @param inPlace - the allocations that the plan updates in place
  */
 export function wantedSuccessors(
   { staying, inPlace }: { readonly staying: readonly Allocation[]; readonly inPlace: readonly Allocation[] },

@@ -220,7 +220,7 @@ interface GroupParts {
   readonly group: TaskGroup;
   /** Allocations that keep their slot on their node. */
   readonly known: readonly Allocation[];
-  /** Those of them that have an older version of the job. */
+  /** The allocations in `known` that have an older version of the job. */
   readonly outdated: readonly Allocation[];
   readonly wanted: readonly WantedOnNode[];
 }

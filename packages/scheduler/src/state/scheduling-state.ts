@@ -36,11 +36,15 @@ export interface SchedulingState {
   readonly volumes: VolumeState;
   readonly csi: CsiState;
   /**
-   * Whether a job holds its place, as the ingress does: it is never preempted, and shares no port. Nothing that its
-   * submitter writes may decide this. @internal
+   * Whether a job has a reserved place, as the ingress does: it is never preempted, and shares no port. The answer must
+   * not depend on anything that the job's submitter writes.
+   * @internal
    */
   holdsPlace(namespace: string, id: string): boolean;
-  /** The group of that job, if it is enabled and this node has its volume. @internal */
+  /**
+   * The group of the ingress, if the ingress is enabled and this node has its volume.
+   * @internal
+   */
   ingressOn(nodeId: string): TaskGroup | undefined;
   /** Whether the ingress serves a namespace. @internal */
   isServed?(namespace: string): boolean;

@@ -259,7 +259,8 @@ export class SystemAttempt {
         context.unstop(previous);
         this.#present.add(group.name);
         if (full === undefined) this.#unsupported.add(group.name);
-        // The job waits as for a volume, because it must not look healthy while its old allocation has an open port.
+        // The job is blocked as if it lacked a volume, because it must not look healthy while its old allocation has an
+        // open port.
         if (OPEN_PRIVATE_PORTS in found.metric.constraintFiltered) this.#lackVolume(node, group, true);
       }
       if (full === undefined) this.#filter(node, group.name, found.metric);

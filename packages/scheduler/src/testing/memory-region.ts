@@ -200,8 +200,8 @@ export class MemoryRegion implements SchedulingStore {
     const before = this.#allocations.get(reported.id);
     const deployment = this.#deployments.get(reported.deploymentId);
     const health = reported.deploymentStatus;
-    const isNews = health !== undefined && health.healthy !== before?.deploymentStatus?.healthy;
-    const noted = isNews ? { ...health, modifyIndex: this.#index + 1 } : health;
+    const hasChanged = health !== undefined && health.healthy !== before?.deploymentStatus?.healthy;
+    const noted = hasChanged ? { ...health, modifyIndex: this.#index + 1 } : health;
     const counted = before && deployment && withHealth(deployment, before, reported, this.#clock.now());
     const isCounted = counted !== undefined && counted !== deployment;
     this.writeAllocations([{ ...reported, deploymentStatus: noted }], isCounted ? [counted] : []);

@@ -20,7 +20,7 @@ interface AddressEndpointsDeps {
   readonly clock: Clock;
 }
 
-/** Answers when the nodes of that server admit the machines in the state of this index. */
+/** Returns once the nodes that follow the called server admit all machines that the state has at this index. */
 const StatusAwaitAddresses = defineRpcMethod<{ readonly index: number }, null>('Status.AwaitAddresses', {
   callers: ['server'],
 });
@@ -46,7 +46,10 @@ export class AddressEndpoints implements RpcContribution {
     ];
   }
 
-  /** Delays the reply to a registration with new addresses. A node gets work only after the heartbeat that follows. */
+  /**
+   * Delays the reply to a registration with new addresses until the other nodes admit them. The node gets work only
+   * after its next heartbeat.
+   */
   async admit(node: NodeRegistration, register: () => Promise<HeartbeatReply>): Promise<HeartbeatReply> {
     const { region, feed, state, peers, rpc } = this.#deps;
     const known = state.snapshot().get(NODES, node.id);

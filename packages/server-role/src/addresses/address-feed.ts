@@ -15,24 +15,33 @@ interface AddressFeedDeps {
 
 /** A node that follows the list through this server. */
 interface Follower {
-  /** The number of changes that are in force on it. */
+  /** The number of changes that the node has applied. */
   readonly confirmed: number;
-  /** Until when it is expected to ask again, in monotonic milliseconds; infinite while its query is held. */
+  /**
+   * The time by which the node should ask again, in monotonic milliseconds. It is infinite while a query of the node is
+   * blocked.
+   */
   untilMs: number;
 }
 
 /** How long a new node waits for the others to admit it. */
 export const ADMISSION_WAIT_MS = 3_000;
-/** A node that is further behind gets the whole list. */
+/** The number of changes that are kept. A node that is further behind gets the whole list. */
 const MAX_LOG = 1_024;
 /** Changes within this time share one reply, so that a node that keeps changing its addresses costs the others little. */
 const BATCH_MS = 250;
 const CHECK_MS = 25;
 
-/** Sends nodes the changes of the region's addresses and the namespaces of the ingress, and knows which of them have applied these. */
+/**
+ * Sends nodes the changes to the region's addresses and to the namespaces of the ingress, and tracks which nodes have
+ * applied them.
+ */
 export class AddressFeed {
   readonly #deps: AddressFeedDeps;
-  /** Each server counts for itself, and starts again with its process. */
+  /**
+   * Identifies this process in versions, because each server counts changes separately, and starts again after a
+   * restart.
+   */
   readonly #origin = randomUUID();
   readonly #log: (readonly string[])[] = [];
   readonly #followers = new Map<string, Follower>();
@@ -59,7 +68,7 @@ export class AddressFeed {
     const follower = { confirmed, untilMs: Number.POSITIVE_INFINITY };
     this.#followers.set(name, follower);
     try {
-      // The list of a server that is behind would shut out machines that the node already admits.
+      // A lagging server catches up first, because its list would shut out machines that the node already admits.
       if (confirmed < 0) await state.catchUp();
       else if (confirmed === this.#count) await this.#waitForChange(signal);
     } finally {
@@ -68,7 +77,7 @@ export class AddressFeed {
     return this.#changesAfter(confirmed);
   }
 
-  /** Resolves when all followers have applied the current list, or have had their time. Never rejects. */
+  /** Resolves when all followers have applied the current list, or have timed out. Never rejects. */
   async settled(): Promise<void> {
     const { clock } = this.#deps;
     const [count, deadlineMs] = [this.#count, clock.monotonic() + ADMISSION_WAIT_MS];

@@ -13,14 +13,17 @@ import { isPrivateAddress } from '@steppe/values/internal';
 /** The public address from which a node has registered. Servers set it, if the node has not named that address. */
 const SEEN_ADDRESS_ATTRIBUTE = 'unique.network.seen-address';
 
-/** Most addresses are named twice or more. */
+/** There may be more candidates than addresses, because a node names most addresses twice or more. */
 const MAX_CANDIDATES = 4 * MAX_NODE_ADDRESSES;
 
 const valid = (texts: readonly (string | undefined)[]): readonly string[] => [
   ...new Set(texts.flatMap((text) => machineAddress(text ?? '') ?? [])),
 ];
 
-/** The addresses from which a node may connect to others. It has named most of them itself, so all are checked. */
+/**
+ * The addresses from which a node may connect to others. All are validated, because the node has reported most of them
+ * itself.
+ */
 export function nodeAddresses({ attributes, httpAddress, resources }: NodeRegistration): readonly string[] {
   const candidates = [
     attributes[SEEN_ADDRESS_ATTRIBUTE],
@@ -28,7 +31,7 @@ export function nodeAddresses({ attributes, httpAddress, resources }: NodeRegist
     attributes['unique.network.ip-address'],
     httpAddress.replace(/:\d+$/, '').replace(/^\[|\]$/g, ''),
     ...(attributes[ADDRESSES_ATTRIBUTE] ?? '').split(',', MAX_NODE_ADDRESSES),
-    // A stored node may have only these.
+    // A stored node may have no other addresses than those of its networks.
     ...resources.networks.map(({ ip }) => ip),
     ...(resources.interfaces ?? []).flatMap(({ addresses }) => addresses.map(({ address }) => address)),
   ];
@@ -39,8 +42,8 @@ export const serverAddresses = ({ address, tags }: Member): readonly string[] =>
   valid([address, tags['rpc_addr'], tags[OUTER_ADDRESS_TAG], tags[INNER_ADDRESS_TAG]]);
 
 /**
- * Records the public side of a NAT that the node does not know of. A private address that it has not named is more likely
- * that of a proxy or a load balancer, through which others can connect too.
+ * Records the public address of a NAT that the node does not know about. A private address that the node has not named
+ * is ignored, because it probably belongs to a proxy or load balancer through which others can connect too.
  */
 export function withSeenAddress(node: NodeRegistration, remoteAddress: string): NodeRegistration {
   const seen = machineAddress(remoteAddress);

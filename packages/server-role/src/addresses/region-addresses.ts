@@ -9,17 +9,17 @@ interface RegionAddressesDeps {
   readonly membership: Pick<Membership, 'members' | 'onDidChange'>;
 }
 
-/** No node has this ID. */
+/** The key for the addresses of the servers. No node can have this ID. */
 const SERVERS = '/servers';
 
 /**
- * The addresses of the region's machines: of the nodes in the state, also those that are down, and of the servers that
- * have not left. It costs nothing until it is first used.
+ * The addresses of the region's machines. These are the nodes in the state, including those that are down, and the
+ * servers that have not left. The list costs nothing until it is first used.
  */
 export class RegionAddresses {
   readonly #deps: RegionAddressesDeps;
   readonly #byOwner = new Map<string, readonly string[]>();
-  /** Machines behind one NAT share an address. */
+  /** The number of machines that have each address. Machines behind one NAT share an address. */
   readonly #owners = new Map<string, number>();
   readonly #listeners = new Set<(changed: readonly string[]) => void>();
   #isFollowing = false;
@@ -28,7 +28,7 @@ export class RegionAddresses {
     this.#deps = deps;
   }
 
-  /** Lacks the nodes until the state has been loaded. */
+  /** Lists the addresses. Those of nodes are missing until the state has been loaded. */
   list(): readonly string[] {
     this.#follow();
     return [...this.#owners.keys()];

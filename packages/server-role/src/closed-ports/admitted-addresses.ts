@@ -19,13 +19,16 @@ interface AdmittedAddressesDeps {
 
 const RETRY = { baseMs: 1_000, maxMs: 10_000 };
 
-/** Gives the closed ports of a server the addresses of the region's machines, and of the servers of other regions. */
+/** Keeps the closed ports of a server open to the region's machines, and to the servers of other regions. */
 export class AdmittedAddresses implements Startable {
   readonly name = reservedName('admitted-addresses');
   readonly phase: Phase = 'membership';
   readonly #deps: AdmittedAddressesDeps;
   readonly #confirmation: Duty;
-  /** Admitted until this server has had a quorum. Before that, it may know too few machines, and need the others for one. */
+  /**
+   * The addresses that are admitted until this server has had a quorum. Before that, its state may lack machines that
+   * it needs for the quorum.
+   */
   #presumed: readonly string[] = [];
   #unlisten: readonly (() => void)[] = [];
 
@@ -37,7 +40,7 @@ export class AdmittedAddresses implements Startable {
       this.#presumed = [];
       await this.#update();
     };
-    // Without a logger, because a missing quorum is reported elsewhere.
+    // The duty gets no logger, because a missing quorum is reported elsewhere.
     this.#confirmation = new Duty({ task: 'confirm the addresses', retry: RETRY, round }, { clock: deps.clock });
   }
 

@@ -10,7 +10,10 @@ import { serverAddresses } from '../addresses/machine-addresses.js';
 interface MissingServersDeps {
   /** The hosts that the configuration tells this server to join. */
   readonly seeds: readonly string[];
-  /** The file with the URLs of the servers that this one knew last; `undefined` if it has no TLS or keeps none. */
+  /**
+   * The file with the URLs of the last known servers. It is `undefined` if this server has no TLS or keeps no such
+   * file.
+   */
   readonly urlsFile: string | undefined;
   readonly requests: Pick<AdmissionRequests, 'ask'>;
   readonly membership: Pick<Membership, 'members'>;

@@ -15,9 +15,9 @@ interface OutdatedServersDeps {
 }
 
 /**
- * Refuses the servers whose version in gossip is too old: the leader answers none of their calls, and a server that one
- * of them leads is unhealthy. They stay in gossip and in etcd, and one that leads is still called, because the region
- * would otherwise lose its quorum, or the heartbeats of its nodes.
+ * Refuses servers whose version in gossip is too old. The leader answers none of their calls, and a server reports
+ * itself as unhealthy while one of them leads. They stay in gossip and in etcd, so that the region keeps its quorum. An
+ * old leader is still called, so that the heartbeats of nodes arrive.
  */
 export class OutdatedServers implements Startable, HealthCheck {
   readonly name = reservedName('server-versions');

@@ -2,7 +2,7 @@ import type { HeartbeatReply, Member } from '@steppe/domain';
 import { OUTER_ADDRESS_TAG, outerEndpoint } from '@steppe/domain/internal';
 import { parseServerMember } from '@steppe/gossip';
 
-/** For the replies to the nodes of a region. */
+/** The outer addresses of a region's servers, for the replies to its nodes. */
 export function outerServersOf(members: readonly Member[], region: string): HeartbeatReply['outerServers'] {
   const pairs = members
     .filter(({ status, tags }) => status !== 'left' && tags['region'] === region && OUTER_ADDRESS_TAG in tags)

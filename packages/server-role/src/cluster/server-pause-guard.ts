@@ -15,7 +15,8 @@ export interface ServerPauseGuardDeps {
 export const serverPauseGuard = ({ leadership, state, countOthers }: ServerPauseGuardDeps): PauseGuard => ({
   prepare(pauseMs: number): void {
     if (state.engine !== 'etcd') {
-      // The only server holds no lease, and does not count its pause against nodes. They count it against the server.
+      // A single server holds no lease, and does not count its own pause against the heartbeats of nodes. But nodes
+      // lose contact with it, and may then stop their tasks.
       const reader = state.snapshot();
       for (const allocation of reader.rows(ALLOCATIONS)) {
         if (!isClientTerminal(allocation)) requireSurvival(allocation, jobOfAllocation(reader, allocation), pauseMs);
@@ -27,7 +28,7 @@ export const serverPauseGuard = ({ leadership, state, countOthers }: ServerPause
     if ((countOthers() ?? servers) <= servers / 2) {
       throw harmfulPause(pauseMs, 'the other servers have no quorum without it; start or add a server first');
     }
-    // Even the smallest heap takes about as long as the lease lasts.
+    // Even a snapshot of the smallest heap takes about as long as the lease lasts.
     if (leadership.isLeader) {
       throw harmfulPause(pauseMs, 'would lose its leadership; run "steppe operator raft transfer-leadership" first');
     }

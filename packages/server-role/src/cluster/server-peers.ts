@@ -25,7 +25,10 @@ export class ServerPeers {
     return this.#all().filter((peer) => peer.region === region);
   }
 
-  /** Those of them that have shown that they share this server's state. Any server can claim a region in its tags. */
+  /**
+   * The live servers that have shown that they share this server's state. The tags are no proof, because any server can
+   * claim a region in them.
+   */
   sharingState(region: string, leadership: Pick<Leadership, 'peers'>): readonly ServerMember[] {
     const alive = this.alive(region);
     const sharing = alive.length === 0 ? [] : leadership.peers();

@@ -31,7 +31,7 @@ interface Stall extends Pick<StallReport, 'stalledMs' | 'stack'> {
   readonly reportedAtMs: number;
 }
 
-/** A read that an agent has not begun to answer. */
+/** A forwarded read that its agent has not begun to answer. */
 interface Waiter {
   readonly agent: string;
   readonly sentAtMs: number;
@@ -42,24 +42,24 @@ interface Waiter {
 const MAX_STALLS = 500;
 const VALID_MS = 3.5 * STALL_REPORT_INTERVAL_MS;
 /** A read waits this long for a stall to end. */
-const PATIENCE_MS = 4_000;
+const READ_WAIT_MS = 4_000;
 /** The reported start of a stall can be this far off. */
 const SLACK_MS = 1_000;
 
 /**
- * Knows which agents are stuck, because their watching threads say so, and answers in their place. An agent that is only
- * slow or disconnected sends no report, and is never called stalled.
+ * Tracks the agents whose stall watch has reported that they are stuck, and answers requests in their place. An agent
+ * that is only slow or disconnected sends no report, and never counts as stalled.
  */
 export class ReportedStalls implements StalledAgents, RpcContribution {
   readonly endpoints = [rpcEndpoint(AgentReportStall, async (report, { peer }) => this.receive(report, peer))];
   readonly #deps: StalledAgentsDeps;
-  /** By the ID of a node or the RPC address of a server. */
+  /** The stalls, by the ID of a node or the RPC address of a server. */
   readonly #stalls = new LRUCache<string, Stall>({ max: MAX_STALLS });
   readonly #waiters = new Set<Waiter>();
 
   constructor(deps: StalledAgentsDeps) {
     this.#deps = deps;
-    // Only a running agent connects, so this ends the stall of one that was restarted.
+    // A new connection ends a node's stall, because it shows that the agent runs again, as after a restart.
     deps.sessions.onDidChange(({ nodeId, kind }) => void (kind === 'connected' && this.#stalls.delete(nodeId)));
   }
 
@@ -71,13 +71,13 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
     return this.#find(agent) !== undefined;
   }
 
-  /** A field for a message about the missed heartbeats of a node, if that node is stuck. */
+  /** Returns a log field for a message about the missed heartbeats of a node, if that node is stuck. */
   causeOfSilence(nodeId: string): { readonly cause: string } | undefined {
     const stall = this.#find(nodeId);
     return stall && { cause: `the node's agent has been stalled for ${Math.round(stall.stalledMs / 1_000)}s` };
   }
 
-  /** The address of a stalled server with this UUID or member name, although gossip may have declared it failed. */
+  /** The address of a stalled server with this UUID or member name, even if gossip has declared it failed. */
   findServer(id: string): string | undefined {
     const address = this.#addressOf(id);
     return address !== undefined && this.isStalled(address) ? address : undefined;
@@ -103,7 +103,10 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
     return agent === undefined ? send(call.signal) : this.#guard(agent, call, send);
   }
 
-  /** The agent that a request is meant for. One for the leader or another region has none, since other servers can take it. */
+  /**
+   * The agent that a request is meant for. A request for the leader or for another region has none, because other
+   * servers can answer it.
+   */
   #agentOf({ url }: ApiCall, to: Destination): string | undefined {
     if (to.kind === 'node') return to.nodeId;
     if (to.kind !== 'server' || to.instead !== undefined || !url.includes('?')) return undefined;
@@ -137,8 +140,9 @@ export class ReportedStalls implements StalledAgents, RpcContribution {
     this.#stalls.set(agent, stall);
     const { reportedAtMs, stalledMs } = stall;
     for (const { agent: awaited, sentAtMs, wantsStack, giveUp } of this.#waiters) {
-      // A read from before the stall may be a capture that takes long anyway, and that is meant to show this stall.
-      const isOverdue = sentAtMs >= reportedAtMs - stalledMs - SLACK_MS && reportedAtMs - sentAtMs >= PATIENCE_MS;
+      // A read that began before the stall keeps waiting, because it may be a long capture that is meant to show this
+      // stall.
+      const isOverdue = sentAtMs >= reportedAtMs - stalledMs - SLACK_MS && reportedAtMs - sentAtMs >= READ_WAIT_MS;
       if (awaited === agent && (wantsStack || isOverdue)) giveUp.abort(new Error('the agent is stalled'));
     }
   }

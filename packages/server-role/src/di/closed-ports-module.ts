@@ -15,7 +15,7 @@ import { joinSettings } from '../membership/gossip-settings.js';
 const seedsOf = ({ server }: AgentConfig): readonly string[] =>
   (joinSettings(server).retryJoin ?? []).filter((entry) => !isJoinQuery(entry)).map(hostOf);
 
-/** Whom this server's closed ports admit, and how it gets through those of the others. */
+/** Binds the services that decide whom this server's closed ports admit, and that ask other servers for admission. */
 export const closedPortsModule = new ContainerModule(({ bind }) => {
   const shared = { config: AgentConfig, membership: Membership, clock: Clock };
   provide(

@@ -43,7 +43,7 @@ const KeyGuard = token<NonNullable<GossipPoolOptions['keyGuard']>>('@steppe/serv
 
 /** This server in the gossip pool. */
 export const membershipModule = new ContainerModule(({ bind }) => {
-  // The state is resolved on use, because it depends on the pool.
+  // The state is resolved on use, because it depends on the gossip pool.
   bind(KeyGuard).toDynamicValue(
     (context) => (before, after) =>
       context.get(RpcCertificates).current === undefined
@@ -93,7 +93,8 @@ export const membershipModule = new ContainerModule(({ bind }) => {
         timing: { ...gossipTiming(server.gossipProfile), reconnectTimeoutMs: RECONNECT_TIMEOUT_MS },
         // A server that leaves loses its vote, so the agent leaves only if it is configured or told to.
         leaveOnStop: false,
-        // The snapshot and the retry joiner find the pool again, and a removed server must stay out.
+        // The seeds are not joined again. The snapshot and the retry joiner already find the pool, and a removed server
+        // must stay out of it.
         rejoinSeeds: false,
         // `lacksClusterKey` has decided whether this server may run without a key.
         insecure: true,

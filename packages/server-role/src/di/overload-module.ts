@@ -12,7 +12,7 @@ const limitsOf = ({ limits }: AgentConfig): WorkGate['limits'] => ({
   maxWaitMs: limits.httpMaxQueueTimeMs,
 });
 
-/** Admits requests by the capacity of the server, and warns while it refuses some. */
+/** Admits requests according to the server's capacity, and warns while requests are refused. */
 export const overloadModule = new ContainerModule(({ bind }) => {
   provide(
     bind(WorkGate),
@@ -28,11 +28,11 @@ export const overloadModule = new ContainerModule(({ bind }) => {
   provide(bind(HealthCheck), { gate: WorkGate }, ({ gate }) => ({
     name: reservedName('overload'),
     role: 'server' as const,
-    // Before warnings that last for weeks, which would hide it.
+    // This check comes first, because a warning that lasts for weeks would otherwise hide it.
     order: -1,
     check: () => {
       const { message } = gate.refusals;
-      // A load balancer that dropped the server would send the flood to the others.
+      // The server stays healthy, because a load balancer that dropped it would send the flood to the other servers.
       return message === undefined ? HEALTHY : { ok: true, message, code: 'OVERLOADED' };
     },
   }));

@@ -28,7 +28,7 @@ import { NodeConnections } from '../rpc/node-connections.js';
 import { RegisteredNodeKeys } from '../rpc/registered-node-keys.js';
 import { ServerStartup } from '../state/server-startup.js';
 
-/** RPC follows the API to an outer address of the machine, unless it has an address of its own. */
+/** RPC also listens on the machine's outer address if the API does, unless RPC has its own address configured. */
 const outerHostsOf = ({ addresses, advertise: { outer }, bindAddr }: AgentConfig): readonly string[] =>
   addresses.rpc === bindAddr ? addresses.http.split(/\s+/).filter((host) => host === outer && host !== bindAddr) : [];
 

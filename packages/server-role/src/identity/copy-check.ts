@@ -22,7 +22,10 @@ const StatusLocateServer = defineRpcMethod<string, v.InferOutput<typeof LOCATION
   schema: v.string(),
 });
 
-/** Tells the original that its copy at this address leads too. It cannot find that out, because it knows no such address. */
+/**
+ * Notifies the original server that a copy of it leads too. The original cannot find that out by itself, because it
+ * does not know the copy's address.
+ */
 const StatusReportTwin = defineRpcMethod<{ readonly serverId: string; readonly address: string }, null>(
   'Status.ReportTwin',
   {
@@ -35,7 +38,7 @@ const StatusReportTwin = defineRpcMethod<{ readonly serverId: string; readonly a
 const ADDRESSES = v.object({
   own: v.array(v.string()),
   others: v.array(v.string()),
-  /** Where an only server has run before. Those machines may return at any time. */
+  /** The addresses at which a single server has run before. Those machines may return at any time. */
   origins: v.exactOptional(v.array(v.string())),
 });
 type Addresses = v.InferOutput<typeof ADDRESSES>;
@@ -109,10 +112,11 @@ export class CopyCheck implements Startable, RpcContribution {
       })),
       rpcEndpoint(StatusReportTwin, async ({ serverId, address }) => {
         if (serverId !== options.serverId) return null;
-        const isNews = this.#reportedTwin === undefined;
+        const isFirstReport = this.#reportedTwin === undefined;
         this.#report = { address, atMs: deps.clock.monotonic() };
-        // Two machines that watch each other would otherwise wake each other without end.
-        if (isNews) this.#duty.wake();
+        // Only a first report wakes the duty, because two machines that watch each other would otherwise wake each
+        // other endlessly.
+        if (isFirstReport) this.#duty.wake();
         return null;
       }),
     ];
@@ -175,7 +179,7 @@ export class CopyCheck implements Startable, RpcContribution {
 
   async #reportTo(original: string): Promise<void> {
     const { serverId, address } = this.#options;
-    // The next round repeats it.
+    // A failure is ignored, because the next round repeats the report.
     await this.#deps.rpc
       .call(original, StatusReportTwin, { serverId, address }, { timeoutMs: ASK_MS.moved })
       .catch(() => undefined);

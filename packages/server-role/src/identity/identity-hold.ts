@@ -11,7 +11,7 @@ export class IdentityHold {
     return this.#released?.promise;
   }
 
-  /** Set while the server is known to be a copy, or to be removed. */
+  /** Why the server is held back. It is set while the server is known to be a copy, or to have been removed. */
   get reason(): string | undefined {
     return this.#reason;
   }
@@ -20,8 +20,8 @@ export class IdentityHold {
     return this.#isFinal;
   }
 
-  /** Nothing releases it afterwards. */
-  holdForGood(reason: string): void {
+  /** Holds the server back, so that it cannot be released again. */
+  holdPermanently(reason: string): void {
     this.hold(reason);
     this.#isFinal = true;
   }

@@ -11,7 +11,7 @@ const REASON =
 
 interface RemovalCheckOptions {
   readonly serverId: string;
-  /** Marks the data directory as that of a removed server; `undefined` without one. */
+  /** The file that marks the data directory of a removed server. It is `undefined` without a data directory. */
   readonly file: string | undefined;
 }
 
@@ -23,7 +23,10 @@ interface RemovalCheckDeps {
   readonly onFatal: (error: Error) => void;
 }
 
-/** Holds back a server that returns after its removal. It could otherwise lead, through the etcd members of the others. */
+/**
+ * Holds back a server that returns after its removal. It could otherwise become the leader through the etcd members of
+ * the other servers.
+ */
 export class RemovalCheck implements Startable {
   readonly name = reservedName('removal-check');
   readonly phase: Phase = 'storage';
@@ -34,8 +37,8 @@ export class RemovalCheck implements Startable {
   constructor(options: RemovalCheckOptions, deps: RemovalCheckDeps) {
     this.#options = options;
     this.#deps = deps;
-    // Before any service starts.
-    if (options.file !== undefined && existsSync(options.file)) deps.hold.holdForGood(REASON);
+    // The check runs in the constructor, so that the hold applies before any service starts.
+    if (options.file !== undefined && existsSync(options.file)) deps.hold.holdPermanently(REASON);
   }
 
   async start(): Promise<void> {
@@ -53,13 +56,13 @@ export class RemovalCheck implements Startable {
     const { serverId, file } = this.#options;
     const { removed, hold, onFatal } = this.#deps;
     if (hold.isFinal || !removed.has(serverId)) return;
-    hold.holdForGood(REASON);
+    hold.holdPermanently(REASON);
     try {
       if (file !== undefined) replaceFileSync(file, '');
     } catch {
-      // Without the mark, the next start ends here too.
+      // The error can be ignored, because without the file, the next start detects the removal here again.
     }
-    // Gossip and elections cannot be suspended once they run.
+    // The agent exits, because gossip and elections cannot be suspended once they run.
     onFatal(new Error(REASON));
   }
 }

@@ -7,7 +7,10 @@ import type { Secret } from '@steppe/values';
 
 const MAX_NAMED = 3;
 
-/** Says which nodes could not connect without TLS after a change of the cluster keys. A node that is down may return. */
+/**
+ * Names the nodes that could no longer connect without TLS after a change of the cluster keys. Nodes that are down
+ * count too, because they may return.
+ */
 export function refuseLockout(
   readState: () => StateReader,
   before: readonly Secret[],

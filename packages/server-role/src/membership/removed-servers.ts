@@ -1,7 +1,10 @@
 import type { StateStore } from '@steppe/state';
 import { MACHINES } from '@steppe/state/internal';
 
-/** The servers that `steppe machine remove` could not stop. It gets the state late, because that depends on gossip. */
+/**
+ * The servers that `steppe machine remove` could not stop. The state is passed in after construction, because it
+ * depends on gossip, which needs this list.
+ */
 export class RemovedServers {
   #state: Pick<StateStore, 'snapshot'> | undefined;
 

@@ -7,7 +7,7 @@ import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
 import type { RegionReadsOptions } from './region-reads.js';
 
-/** The methods with their secrets, which the HTTP API never shows, and the rules. */
+/** Streams the auth methods and their binding rules, including the secrets that the HTTP API never shows. */
 const AclShareAuthMethods = defineRpcStream<{ readonly secretId: string; readonly after: number }, SharedAuthItem>(
   'ACL.ShareAuthMethods',
   { callers: ['server'] },
@@ -44,7 +44,7 @@ export const authMethodsEndpoint = ({ resolver, reads, state }: EndpointDeps): R
     yield* sharedAuthItems(value, index);
   });
 
-/** Asks a server of the authoritative region. */
+/** Reads the auth methods from a server of the authoritative region. */
 export const authMethodListing = ({ region, token }: RegionReadsOptions, { targets, rpc }: ListingDeps) =>
   async function* (after: number, signal: AbortSignal): AsyncGenerator<SharedAuthItem> {
     const server = await targets.resolve({ serverId: '', nodeId: '', region, unnamed: 'leader' });

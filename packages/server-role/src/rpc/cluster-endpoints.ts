@@ -64,7 +64,7 @@ export interface ClusterEndpointsDeps {
   readonly connections: NodeConnections;
   readonly leadership: Leadership;
   readonly rpc: RpcClient;
-  /** The outer RPC addresses of the servers that have one, by their inner ones. */
+  /** Maps the inner RPC address of each server to its outer one, if it has one. */
   readonly outerServers?: () => HeartbeatReply['outerServers'];
   readonly ownClock?: Pick<AgentClock, 'stamp'>;
   readonly clock: Clock;

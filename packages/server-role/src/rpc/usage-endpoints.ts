@@ -6,7 +6,7 @@ import type { Leader } from '@steppe/state';
 import { Secret } from '@steppe/values';
 import type { OnLeader } from './drain-endpoints.js';
 
-/** The points of the region's history from a slot on. */
+/** Returns the points of the region's usage history, beginning at a slot. */
 const StatusUsageHistory = defineRpcMethod<{ readonly slot: number }, UsageHistory>('Status.UsageHistory', {
   callers: ['server'],
 });

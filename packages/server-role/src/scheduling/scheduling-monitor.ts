@@ -38,7 +38,7 @@ export class SchedulingMonitor extends DutyService {
   get workerWarning(): string | undefined {
     const others = this.#othersToAsk();
     if (others === undefined) return undefined;
-    // A server that has not answered may schedule anything.
+    // A server that has not answered is assumed to run all schedulers.
     const types = [...this.ownTypes, ...others.flatMap((address) => this.#answers.get(address) ?? SCHEDULER_TYPES)];
     if (types.length === 0) {
       return 'no jobs are scheduled and no garbage is collected: num_schedulers is 0 on every running server';

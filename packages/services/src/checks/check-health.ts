@@ -12,7 +12,7 @@ interface KnownCheck extends Pick<WatchedCheck, 'task' | 'servedBy' | 'state'> {
   readonly serviceId: string;
   /** Whether it has run since the agent started. */
   readonly hasResult: boolean;
-  /** Default: `none`. */
+  /** How the latest probes have timed out. Default: `none`. */
   readonly slowness?: Slowness;
 }
 
@@ -45,7 +45,7 @@ export class CheckHealth {
     const hasPassed = run !== undefined && this.#passed.get(passKey(check)) === run;
     if (!check.hasResult) return hasPassed ? 'passing' : check.state;
     const { slowness = 'none' } = check;
-    // The servers decide whether the others can take the traffic of a slow instance.
+    // A slow instance only gets a warning. The servers decide whether the other instances can take its traffic.
     if (hasPassed && slowness !== 'none') return slowness === 'single' ? 'passing' : 'warning';
     return hasPassed || check.state === 'critical' ? check.state : 'pending';
   }

@@ -36,10 +36,11 @@ export class CheckNotices {
       this.forget(check);
       const text = `${checkSubject(failingCheck(check))} passes again`;
       if (this.#noted(check) !== undefined) this.#note(check, CHECK_PASSING, text);
-    } else if (!this.#timers.has(check) && this.#isNews(check)) {
+    } else if (!this.#timers.has(check) && this.#needsEvent(check)) {
       const timer = this.#clock.setTimer(NOTICE_AFTER_MS, () => {
         this.#timers.delete(check);
-        if (!this.#isNews(check) || (this.#noted(check) === undefined && this.#open(check).length >= MAX_OPEN)) return;
+        if (!this.#needsEvent(check) || (this.#noted(check) === undefined && this.#open(check).length >= MAX_OPEN))
+          return;
         this.#note(check, CHECK_FAILING, failingCheckText(failingCheck(check)));
       });
       this.#timers.set(check, timer);
@@ -52,8 +53,11 @@ export class CheckNotices {
     this.#timers.delete(check);
   }
 
-  /** A slow instance serves, and one that fails does not, so a change between the two gets another event. */
-  #isNews(check: WatchedCheck): boolean {
+  /**
+   * Whether a check needs an event. A slow instance still serves requests and a failing one does not, so a change
+   * between the two gets a new event.
+   */
+  #needsEvent(check: WatchedCheck): boolean {
     const noted = this.#noted(check);
     return noted === undefined || (noted.result === SLOW_RESULT) !== (check.isSlow === true);
   }

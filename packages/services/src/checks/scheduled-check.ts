@@ -29,7 +29,7 @@ interface ScheduledCheckDeps {
 
 /** Retry delay for a script whose task is not running, milliseconds. */
 const TASK_PAUSE_MS = 1_000;
-/** An app answers it with 404, usually without its database. */
+/** An app answers this path with 404, usually without querying its database. */
 const UNKNOWN_PATH = '/.well-known/steppe-probe';
 
 /**
@@ -47,7 +47,7 @@ export class ScheduledCheck {
   readonly #offered: OfferedService;
   readonly #deps: ScheduledCheckDeps;
   readonly #states: CheckStates;
-  /** Only for the network checks of apps. */
+  /** Only the network checks of apps keep probes open beyond their timeout. */
   readonly #probes: PatientProbes | undefined;
   readonly #end = new AbortController();
   #result: CheckResult;
@@ -66,7 +66,8 @@ export class ScheduledCheck {
     this.#offered = offered;
     this.#deps = deps;
     this.#states = new CheckStates(check);
-    // Open probes hold no slot of the limiter, so an allocation gets them for only one check, which is all that an app has.
+    // Open probes bypass the concurrency limiter, so they are used only if the allocation has a single check, as an app
+    // does.
     const isOnlyCheck =
       offered.task === undefined && current.group.services.reduce((sum, { checks }) => sum + checks.length, 0) === 1;
     const isPatient =
@@ -160,7 +161,7 @@ export class ScheduledCheck {
       timeoutMs,
       signal,
       ask: (inner) => this.#connect(inner),
-      askAnything: (inner) => this.#connect(inner, UNKNOWN_PATH),
+      probeLiveness: (inner) => this.#connect(inner, UNKNOWN_PATH),
       onLate,
     });
   }

@@ -10,7 +10,10 @@ export interface WatchedCheck {
   /** The task that the check or its service names; default: none. */
   readonly servedBy?: string | undefined;
   readonly state: CheckState;
-  /** Whether only timeouts have followed a pass, which counts for an app. @internal */
+  /**
+   * Whether a check of an app has only timed out since it last passed.
+   * @internal
+   */
   readonly isSlow?: boolean;
   readonly result: Pick<CheckResult, 'service'> & Partial<Pick<CheckResult, 'statusCode' | 'output'>>;
 }

@@ -80,9 +80,9 @@ class ServicesInConsul implements FollowedServices {
     this.#ids = [...ids];
     this.#onOffer(ids.size > 0);
     this.#follow(own, { isStopping });
-    const told = this.#deps.sync.replace(gone, registrations);
+    const synced = this.#deps.sync.replace(gone, registrations);
     // Recovery of running tasks must not wait for Consul.
-    if (!this.#allocation.isRestored) await this.#waitWithDeadline(told);
+    if (!this.#allocation.isRestored) await this.#waitWithDeadline(synced);
   }
 
   killing(): void {
@@ -119,8 +119,8 @@ class ServicesInConsul implements FollowedServices {
     this.#restarts.watch(isStopping ? [] : [...this.#checks.values()].map(({ ofRestarts }) => ofRestarts));
   }
 
-  async #waitWithDeadline(told: Promise<void>): Promise<void> {
-    await raceDeadline({ clock: this.#deps.clock, timeoutMs: WAIT_MS }, () => told).catch(() => undefined);
+  async #waitWithDeadline(synced: Promise<void>): Promise<void> {
+    await raceDeadline({ clock: this.#deps.clock, timeoutMs: WAIT_MS }, () => synced).catch(() => undefined);
   }
 }
 

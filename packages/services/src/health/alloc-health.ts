@@ -55,10 +55,10 @@ function rulesOf(allocation: AllocHookContext): HealthRules | undefined {
   const { healthCheck = 'checks', minHealthyTimeMs = 10_000, healthyDeadlineMs = 300_000 } = strategy ?? {};
   if (healthCheck === 'manual') return undefined;
   // An app may take as long to start in a drain as in a deployment.
-  const ofAppMs = isAppService(job) ? (group.update?.healthyDeadlineMs ?? 0) : 0;
+  const appDeadlineMs = isAppService(job) ? (group.update?.healthyDeadlineMs ?? 0) : 0;
   return {
     minHealthyTimeMs,
-    healthyDeadlineMs: Math.max(healthyDeadlineMs, ofAppMs),
+    healthyDeadlineMs: Math.max(healthyDeadlineMs, appDeadlineMs),
     withChecks: healthCheck !== 'task_states',
   };
 }

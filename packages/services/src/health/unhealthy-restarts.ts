@@ -16,12 +16,15 @@ interface UnhealthyRestartsDeps {
 }
 
 const EVALUATE_MS = 1_000;
-/** How long an instance must be unhealthy for its first restart. Each restart doubles that. */
-const PAUSES = { baseMs: 30_000, maxMs: 30 * 60_000 };
-/** After this time in service, the pauses start over. */
+/** How long an instance must be unhealthy before its first restart. The time doubles with each restart. */
+const BACKOFF = { baseMs: 30_000, maxMs: 30 * 60_000 };
+/** The backoff is reset once an instance has been in service for this long. */
 const RECOVERED_MS = 10 * 60_000;
 
-/** Restarts the instances of an app whose checks keep failing: one of a group at a time, and with growing pauses. */
+/**
+ * Restarts the instances of an app whose checks keep failing, one instance of a group at a time and with exponential
+ * backoff.
+ */
 export class UnhealthyRestarts implements AllocationHook {
   readonly name = 'steppe.unhealthy-restarts';
   readonly onlyDeclaredTokens = true;
@@ -42,15 +45,18 @@ export class UnhealthyRestarts implements AllocationHook {
 interface Run {
   readonly starts: string;
   hasServed: boolean;
-  /** Whether a check fails, and since when that is so. */
-  isSick: boolean;
+  /** Whether a check is failing. `sinceMs` is the time of the last change. */
+  isFailing: boolean;
   sinceMs: number;
 }
 
 class WatchedInstance implements AttachedHook {
   readonly #allocation: AllocHookContext;
   readonly #deps: UnhealthyRestartsDeps;
-  /** Since it last recovered. It is stored, so that a restart of the agent does not shorten the pauses. */
+  /**
+   * The number of restarts since the instance last recovered. It is stored, so that a restart of the agent does not
+   * reset the backoff.
+   */
   #restarts: number;
   #run: Run | undefined;
   #isWaiting = false;
@@ -78,34 +84,35 @@ class WatchedInstance implements AttachedHook {
 
   #evaluate(): void {
     const nowMs = this.#deps.clock.monotonic();
-    const [starts, sick] = [this.#starts(), this.#sickCheck()];
+    const [starts, failing] = [this.#starts(), this.#failingCheck()];
     if (starts === undefined) return;
-    const isSick = sick !== undefined;
-    if (starts !== this.#run?.starts) this.#run = { starts, hasServed: false, isSick, sinceMs: nowMs };
+    const isFailing = failing !== undefined;
+    if (starts !== this.#run?.starts) this.#run = { starts, hasServed: false, isFailing, sinceMs: nowMs };
     const run = this.#run;
-    if (isSick !== run.isSick) Object.assign(run, { isSick, sinceMs: nowMs });
+    if (isFailing !== run.isFailing) Object.assign(run, { isFailing, sinceMs: nowMs });
     run.hasServed ||= this.#checks().some(({ health }) => isHealthyService(health));
     const lastedMs = nowMs - run.sinceMs;
     // A start may take as long as a deployment allows.
     const startMs = run.hasServed ? 0 : (this.#allocation.current().group.update?.healthyDeadlineMs ?? 0);
-    if (sick === undefined) {
+    if (failing === undefined) {
       if (this.#restarts > 0 && lastedMs >= RECOVERED_MS) this.#count(0);
-    } else if (!this.#isWaiting && lastedMs >= startMs + backoffMs(PAUSES, this.#restarts + 1))
-      void this.#restart(sick, run);
+    } else if (!this.#isWaiting && lastedMs >= startMs + backoffMs(BACKOFF, this.#restarts + 1))
+      void this.#restart(failing, run);
   }
 
-  async #restart(sick: Check, run: Run): Promise<void> {
-    const name = sick.task ?? sick.servedBy;
+  async #restart(failing: Check, run: Run): Promise<void> {
+    const name = failing.task ?? failing.servedBy;
     const task = this.#allocation
       .tasks()
       .find((each) => (name === undefined ? !each.task().lifecycle : each.name === name));
-    const { result } = failingCheck(sick);
+    const { result } = failingCheck(failing);
     const cause = TASK_EVENTS.restartSignaled(
       `healthcheck: restarted because its check kept failing${result && `: ${result}`}`,
     );
-    // One that only hangs may be the last in service, which only the servers know.
+    // An instance that only hangs needs the servers' permission, because only they know whether it is the last one in
+    // service.
     const isDue = (isGranted: boolean): boolean => {
-      const health = this.#starts() === run.starts ? this.#sickCheck()?.health : undefined;
+      const health = this.#starts() === run.starts ? this.#failingCheck()?.health : undefined;
       return health === 'critical' || (health !== undefined && isGranted);
     };
     this.#isWaiting = true;
@@ -123,12 +130,15 @@ class WatchedInstance implements AttachedHook {
     return this.#deps.checks.of(this.#allocation.id);
   }
 
-  /** A slow instance is not sick while it answers at all. */
-  #sickCheck(): Check | undefined {
+  /** Finds a check that fails or hangs. A slow instance does not count as long as it answers at all. */
+  #failingCheck(): Check | undefined {
     return this.#checks().find(({ health, slowness }) => health === 'critical' || slowness === 'hangs');
   }
 
-  /** Changes with each start of a main task; `undefined` unless all of them run, and should go on. */
+  /**
+   * A value that changes with each start of a main task. It is `undefined` unless all main tasks run and should keep
+   * running.
+   */
   #starts(): string | undefined {
     const tasks = this.#allocation.tasks().filter((each) => !each.task().lifecycle);
     const isWanted = this.#allocation.current().allocation.desiredStatus === 'run';

@@ -132,7 +132,7 @@ export class EtcdLeadership implements Leadership, Startable {
   async stop(): Promise<void> {
     this.#stopping.abort(new Error('leadership is stopping'));
     this.#pause.wake();
-    // Before anything else, because the election may be waiting for etcd.
+    // The lease is given up first, because the election may be waiting for etcd.
     await this.#lease.giveUp();
     await this.#running;
     this.#cluster.stop();
@@ -215,7 +215,7 @@ export class EtcdLeadership implements Leadership, Startable {
     }
     await this.#register();
     await this.#observe();
-    // After a failure, the lease is renewed only from here on, so that a leader that cannot read loses it.
+    // After a failure, renewals resume only here, so that a leader that cannot read loses its lease.
     this.#lease.startRenewing();
     this.#backoff.reset();
     while (!this.#stopping.signal.aborted) {

@@ -105,12 +105,16 @@ export class ServerLease {
     await this.#revoke().catch(() => undefined);
   }
 
-  /** Never rejects. It gives up when the lease would end without it, which bounds the number of pending renewals. */
+  /**
+   * Renews the lease once, and never rejects. The call times out when the lease would expire, which bounds the number
+   * of pending renewals.
+   */
   async #renew(lease: Lease): Promise<void> {
     const { client, clock, logger } = this.#deps;
     const askedAt = clock.monotonic();
     const timeoutMs = lease.validUntilMs - askedAt;
-    // After a pause, this can run before the expiry, and would keep the other servers waiting for another TTL.
+    // After a pause, this can run before the expiry timer. A late renewal would keep the other servers waiting for
+    // another TTL.
     if (timeoutMs <= 0) return;
     try {
       const { ttl } = await client.keepLeaseAlive(lease.id, { timeoutMs });
@@ -119,7 +123,7 @@ export class ServerLease {
         this.end();
         return;
       }
-      // Replies can overtake each other.
+      // The later time wins, because replies can arrive out of order.
       lease.validUntilMs = Math.max(lease.validUntilMs, askedAt + ttl * 1_000 * (1 - SAFETY));
       this.#armExpiry();
       this.#deps.onRenewed();

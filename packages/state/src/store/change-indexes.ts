@@ -120,7 +120,10 @@ export class ChangeIndexes {
   }
 }
 
-/** A row can have a thousand values in an index, but most have one, for which a set would be slower. */
+/**
+ * Subtracts one list from another. A row can have a thousand values in an index, but most rows have one, for which a
+ * set would be slower.
+ */
 function without(values: readonly string[], others: readonly string[]): readonly string[] {
   const set = others.length > 8 ? new Set(others) : undefined;
   return values.filter((value) => !(set?.has(value) ?? others.includes(value)));

@@ -361,7 +361,7 @@ export class EngineStateStore implements StateStore, Startable {
         const value = waiting.work(draft);
         if (value instanceof Promise) throw new TypeError('a transaction callback must be synchronous');
         assertWithin(draft, waiting.canSplit ? limits : (limits.ceiling ?? limits));
-        // An engine may have had a member of this name before it had a meaning.
+        // The shape is checked, because a custom engine may have an unrelated member named `shortage`.
         if (typeof shortage?.message === 'string') refuseGrowth(draft, group, shortage);
         if (!group.take(draft)) break;
         evaluated.push({ waiting, value });

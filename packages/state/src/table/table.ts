@@ -90,7 +90,10 @@ export const isTableName = (name: string): boolean => PLAIN_NAME.test(unreserved
 export const isSameTable = (a: Table, b: Table): boolean =>
   a === b || (a.name === b.name && a.isBuiltIn === true && b.isBuiltIn === true) || originalOf(a) === originalOf(b);
 
-/** Stores rows as JSON, which omits `undefined` fields. Refuses those that it would change, such as dates, maps and `NaN`. */
+/**
+ * Stores rows as JSON, which omits `undefined` fields. Refuses values that JSON would change, such as dates, maps and
+ * `NaN`.
+ */
 export function jsonCodec<Row>(): RowCodec<Row> {
   return { check: checkJsonRow, encode: (row) => JSON.stringify(row), decode: (text) => JSON.parse(text) as Row };
 }

@@ -7,7 +7,7 @@ import { defineTable, orderedNumber, type RowIndexes } from '../table/table.js';
 const ALLOC_TOMBSTONE_ROW = fields({
   id: v.string(),
   nodeId: v.string(),
-  /** Of the transaction that has deleted the allocation. */
+  /** The index of the transaction that has deleted the allocation. */
   index: v.number(),
   /** The keys of the uploads that its poststop tasks may still fetch. */
   uploads: v.exactOptional(list(v.string())),

@@ -28,7 +28,10 @@ const RELEASE = fields({
   cronNames: list(v.string()),
   /** On whose behalf the leader registers its cron jobs. */
   submitter: v.exactOptional(fields({ accessorId: v.string(), name: v.string(), isManagement: v.boolean() })),
-  /** Who has handed it in as code: an accessor ID, or `management`. Empty if it was made in another way. */
+  /**
+   * Who has submitted the release's code: an accessor ID, or `management`. It is empty for a release that was made in
+   * another way.
+   */
   builder: v.exactOptional(v.string()),
 });
 export interface StoredRelease extends Infer<typeof RELEASE> {}
@@ -50,7 +53,7 @@ export interface StoredCronTask extends Infer<typeof CRON_TASK> {}
 const APP = fields({
   ...JOB_KEY,
   keepStopped: v.boolean(),
-  /** The oldest rules of `steppe deploy` that its job may claim. */
+  /** The oldest build rules of `steppe deploy` that the app's job may claim. */
   leastRules: v.exactOptional(v.number()),
   /** The newest first. */
   releases: list(RELEASE),

@@ -100,7 +100,8 @@ export const JOB_VERSIONS = defineTable<Job>({
         uploadDigestsOf(taskGroups).map((digest) => uploadKey({ namespace, digest })),
     },
     routed: { values: (job) => (isRoutedJob(job) ? job.namespace : undefined) },
-    // The mark is enough, as in earlier releases: a narrower index could change who owns a domain.
+    // Every job with an app's mark is indexed, as in earlier releases, because a narrower index could change who owns a
+    // domain.
     domain: { values: (job) => (hasAppMark(job) ? domainsOfJob(job) : undefined) },
     csiPlugin: { values: csiPluginIdsOf },
     system: { values: ({ type, stop }) => (type === 'system' && !stop ? 'true' : undefined) },

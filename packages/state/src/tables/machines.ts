@@ -9,17 +9,17 @@ const MACHINE_ROW = fields({
   serverId: v.string(),
   nodeId: v.string(),
   name: v.string(),
-  /** As it was given to `ssh`, so it may be an alias. */
+  /** The destination as it was given to `ssh`, which may be an alias. */
   destination: v.string(),
-  /** The user, host and port that the destination had on that workstation. */
+  /** The user, host and port to which the destination resolved on the workstation that stored it. */
   login: v.string(),
-  /** Whether its server was removed while it could not be told. The other servers then refuse it. */
+  /** Whether the machine's server was removed while it could not be notified. The other servers then refuse it. */
   isRemoved: v.boolean(),
 });
 /** What `steppe machine` knows about a machine beyond its agents. */
 export interface MachineRecord extends Infer<typeof MACHINE_ROW>, RowIndexes {}
 
-/** By the ID of the server, or else of the node. */
+/** The machines, keyed by the ID of their server, or else by that of their node. */
 export const MACHINES = defineTable<MachineRecord>({
   name: reservedName('machines'),
   isBuiltIn: true,

@@ -7,7 +7,7 @@ const RESTART_SLOT_ROW = fields({
   allocId: v.string(),
   /** Identifies namespace, job and group. */
   group: v.string(),
-  /** When the allocation counts as unhealthy, Unix milliseconds. */
+  /** The time from which the allocation counts as unhealthy, in Unix milliseconds. */
   deadlineAtMs: v.number(),
 });
 /** Held by an allocation from its rolling restart until it is healthy again. */

@@ -9,7 +9,10 @@ import {
 import { defineTable } from '../table/table.js';
 import { schemaCodec, UNINDEXED, wireCodec } from '../table/wire-codec.js';
 
-/** A server of 0.6.0 applies its safe rules only while the row has these, and it may lead again during an upgrade. */
+/**
+ * These fields are always stored, because a server of 0.6.0 applies its safeguards only if the row has them, and it may
+ * lead again during an upgrade.
+ */
 const SAFEGUARDS = {
   HaltDrains: true,
   HaltRestarts: true,

@@ -26,7 +26,10 @@ export const SERVICE_INSTANCES = defineTable<StoredService>({
 const MAX_INDEXED_HOSTS = 1_000;
 const knownHosts = new WeakMap<StoredService, readonly string[]>();
 
-/** The domains of an app are found by its job. */
+/**
+ * The hosts in the tags of a service. The domains of an app are not indexed here, because they are found through its
+ * job.
+ */
 function taggedHosts(row: StoredService): readonly string[] | undefined {
   const { serviceName, jobId, tags } = row;
   if (!tags.some(isTraefikTag)) return undefined;

@@ -84,7 +84,7 @@ export class Recorder implements EngineSink {
   readonly images: StateImage[] = [];
   readonly commits: Parameters<EngineSink['commit']>[0][] = [];
   readonly #values = new Map<string, string>();
-  #told: () => void = () => undefined;
+  #notify: () => void = () => undefined;
 
   /** Current rows of the table `t`, by key. */
   get rows(): Readonly<Record<string, string>> {
@@ -95,7 +95,7 @@ export class Recorder implements EngineSink {
     this.images.push(image);
     this.#values.clear();
     for (const { key, value } of image.tables.get('t')?.rows ?? []) this.#values.set(key, value);
-    this.#told();
+    this.#notify();
   }
 
   commit(commit: Parameters<EngineSink['commit']>[0]): void {
@@ -104,10 +104,10 @@ export class Recorder implements EngineSink {
       if (mutation.op === 'put') this.#values.set(mutation.key, mutation.value);
       else this.#values.delete(mutation.key);
     }
-    this.#told();
+    this.#notify();
   }
 
   async until(condition: () => boolean): Promise<void> {
-    while (!condition()) await new Promise<void>((resolve) => (this.#told = resolve));
+    while (!condition()) await new Promise<void>((resolve) => (this.#notify = resolve));
   }
 }

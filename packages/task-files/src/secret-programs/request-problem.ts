@@ -23,7 +23,7 @@ const RESERVED = [
 const IS_RESERVED = new RegExp(`^(?:${RESERVED.join(' ').replaceAll(' ', '|').replaceAll('*', '.*')})$`);
 
 /**
- * Why a request cannot be passed to a program; `undefined` if it can. Quotes no value.
+ * Why a request cannot be passed to a program, or `undefined` if it can. The message quotes no value.
  * @param allowlist - patterns of names
  */
 export function requestProblem({ path, parameters }: SecretRequest, allowlist: readonly string[]): string | undefined {
@@ -34,7 +34,7 @@ export function requestProblem({ path, parameters }: SecretRequest, allowlist: r
   const names = Object.keys(parameters);
   const invalid = names.find((name) => !VARIABLE.test(name));
   if (invalid !== undefined) return `${JSON.stringify(invalid)} is not the name of a variable`;
-  // Of names in lower case, tools only read those of proxies and of npm.
+  // The only lower-case variables that tools read are those of proxies and of npm.
   const reserved = names.find((name) =>
     IS_RESERVED.test(/^[a-z_\d]+$/.test(name) && !/_proxy$|^npm_/.test(name) ? name : name.toUpperCase()),
   );

@@ -22,7 +22,8 @@ export function envVariables(files: readonly TemplateFile[], starting?: Pick<Tas
       const place = `Line ${lines[0]} of env template "${block.destination}"`;
       starting?.note(TASK_EVENTS.template(`${place} loses quotes; quote the value with toJSON`));
     } catch (error) {
-      // A running task has its variables, even if an earlier release has read the file by other rules.
+      // A task that is already running keeps its variables, because an earlier release may have parsed the file by
+      // other rules.
       if (starting === undefined) continue;
       const reason = `error parsing env template "${block.destination}": ${errorMessage(error)}`;
       const event = TASK_EVENTS.killingBecause(`Template failed to read environment variables: ${reason}`);

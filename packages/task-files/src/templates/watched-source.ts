@@ -7,7 +7,7 @@ import type { ConsulShare } from './shares/consul-shares.js';
 import type { AllocationShare } from './shares/template-shares.js';
 
 export interface WatchedSourceDeps {
-  /** Consul tells of no restores. */
+  /** `onDidRestore` is optional, because Consul does not report restores. */
   readonly api: Pick<TaskApi, 'get'> & Partial<Pick<TaskApi, 'onDidRestore'>>;
   readonly share: Pick<AllocationShare, 'query'> & Pick<ConsulShare, 'blockingQuery'>;
   /** The latest token of the task; `undefined` without one. */

@@ -1,4 +1,4 @@
-/** What is wrong with a value of the option `strict`, which may only confirm that extensions are checked. */
+/** Checks the value of the option `strict`, which cannot turn the checks of extensions off. */
 export const strictProblem = (strict: unknown): string | undefined =>
   strict === undefined || strict === null || strict === true
     ? undefined

@@ -1,6 +1,7 @@
 /**
- * Loads a CommonJS library on first use, also if it requires modules of Node.js from a bundle of ES modules. Such a bundle has
- * no `require`, and esbuild then looks for a global one. That exists only during the load, in which no code of the program runs.
+ * Loads a CommonJS library on first use, even if the library requires Node.js modules from within a bundle of ES
+ * modules. Such a bundle has no `require`, so esbuild looks for a global one. The global exists only during the load,
+ * in which none of the program's own code runs.
  */
 export function lazyLibrary<Library extends object>(load: () => Library): () => Library {
   let library: Library | undefined;

@@ -33,7 +33,7 @@ export const AGENT_SECRET_KEYS: readonly string[] = [
 let redactor: Redactor | undefined;
 const agentRedactor = (): Redactor => (redactor ??= new Redactor(AGENT_SECRET_KEYS));
 
-/** For the loggers of an agent that print with `util.inspect`, because they have no hub. */
+/** Redacts fields for the loggers of an agent that have no hub, and therefore print with `util.inspect`. */
 export const redactForInspection = (fields: Fields): Fields => agentRedactor().forInspection().fields(fields);
 
 /** Adds the fields of a call to those of its logger. A spread alone would make a request or another instance look like plain data. */

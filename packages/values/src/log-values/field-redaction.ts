@@ -21,12 +21,12 @@ type Key = string | number;
 
 /** Only `util.inspect` shows the entries of these classes. */
 const LISTS_OF_PAIRS = new Set(['[object Headers]', '[object URLSearchParams]', '[object FormData]']);
-/** No log shows more with `util.inspect`. */
+/** The most that any log shows with `util.inspect`. */
 const INSPECTED = { depth: 12, items: 100 };
 /** In the options of a request, any header or part of the body can be a credential, whatever its name. */
 const CONTENT_KEYS = new Set(['headers', 'body', 'data', 'json', 'form']);
 
-/** One pass over the value of one field. It copies only the objects that lead to something hidden. */
+/** One pass over the value of one field. It copies only the objects that contain something to redact. */
 export class FieldRedaction {
   /** Whether the value has a function, a cycle, or something to summarize. */
   isLive = false;
@@ -42,7 +42,7 @@ export class FieldRedaction {
     this.#isInspected = isInspected;
   }
 
-  /** @returns the value itself if nothing in it is hidden */
+  /** @returns the value itself if nothing in it is redacted */
   run(key: string | undefined, value: unknown, place: Place): unknown {
     const shown = key === undefined ? this.#value(value, place) : this.#member(key, value, place);
     if (typeof value === 'object' && this.#walk.isTooLarge) return TOO_LARGE;
@@ -81,7 +81,8 @@ export class FieldRedaction {
     const refusal = this.#walk.enter(value);
     if (refusal !== undefined) {
       this.isLive = true;
-      // A copy must not lead back to the original, and nobody has looked at what lies too deep.
+      // The value is replaced: a copy must not refer back to the original, and what is nested too deeply has not been
+      // checked.
       return refusal === TOO_DEEP ? this.#hide(refusal) : refusal;
     }
     try {
@@ -105,7 +106,7 @@ export class FieldRedaction {
     const place = isLiteral || isCollection || outer > PLACE.plain ? outer : PLACE.instance;
     const tag = this.#isInspected ? Object.prototype.toString.call(value) : '';
     const hasPairs = types.isMap(value) || LISTS_OF_PAIRS.has(tag);
-    // Such a class decides what it shows, and a copy of it could show more.
+    // A class with a custom `inspect` decides what it shows, and a plain copy of it could show more.
     if (this.#isInspected && inspect.custom in value && !hasPairs && tag !== '[object URL]') return value;
     if ((!this.#isInspected || tag === '[object URL]') && 'toJSON' in value && typeof value.toJSON === 'function') {
       const json: unknown = value.toJSON();
@@ -163,7 +164,8 @@ export class FieldRedaction {
     const length = this.#isInspected ? Math.min(items.length, INSPECTED.items) : items.length;
     if (!this.#walk.count(length)) return items;
     const { paths } = this.#rules;
-    // Headers alternate between names and values. Plain data also has lists of words, such as the allowed headers.
+    // A list of raw headers alternates between names and values. In plain data, a list of words, such as the allowed
+    // headers, must not be taken for one.
     const isEntry = length === 2 && typeof this.#path.at(-1) === 'number';
     let isPairs: boolean | undefined = place > PLACE.plain || isEntry || undefined;
     const hasPairs = (): boolean => (isPairs ??= length % 2 === 0 && !items.every(isWord));
@@ -183,7 +185,9 @@ export class FieldRedaction {
     return copy ?? items;
   }
 
-  /** Lines show only the message of an error. */
+  /**
+   * Redacts the message of an error. Its other members matter only to `util.inspect`, or if the error has to be copied.
+   */
   #error(error: Error, outer: Place): unknown {
     this.hasError = true;
     const text = errorMessage(error);
@@ -208,7 +212,10 @@ export class FieldRedaction {
   }
 }
 
-/** Includes objects without a prototype, and those of other realms. `process.env` has a prototype of its own. */
+/**
+ * Whether an object is plain. This includes objects without a prototype, objects of other realms, and `process.env`,
+ * which has its own prototype.
+ */
 export function isObjectLiteral(value: object): boolean {
   const prototype: unknown = Object.getPrototypeOf(value);
   return prototype === Object.prototype || prototype === null || Object.getPrototypeOf(prototype) === null;
@@ -229,7 +236,7 @@ function isList(value: unknown): boolean {
   try {
     return Array.isArray(value);
   } catch {
-    // A revoked proxy refuses to say what it is.
+    // Inspecting a revoked proxy throws.
     return false;
   }
 }

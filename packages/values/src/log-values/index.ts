@@ -1,5 +1,5 @@
 /**
- * Reads the values that programs log, which may be anything, and takes their credentials out. Not a public API.
+ * Reads the values that programs log, which may be anything, and redacts their credentials. Not a public API.
  * @packageDocumentation
  */
 export { AGENT_SECRET_KEYS, mergeFields, redactForInspection } from './agent-loggers.js';

@@ -4,7 +4,7 @@ export class KeyPaths {
   readonly hasOpenEnd: boolean;
   readonly #paths: readonly (readonly string[])[];
 
-  /** @throws a `TypeError` unless it is a list of paths */
+  /** @throws a `TypeError` unless `paths` is a list of paths */
   constructor(paths: readonly string[]) {
     const given: unknown = paths;
     if (!Array.isArray(given) || !given.every((path) => typeof path === 'string' && namesOf(path).length > 0))
@@ -19,7 +19,10 @@ export class KeyPaths {
     return this.hasOpenEnd || namesOf(key).some((name) => this.#paths.some((names) => names.at(-1) === name));
   }
 
-  /** A path may begin at any depth. A key such as `error.code` counts as two, and belongs to `error`. */
+  /**
+   * Whether a path leads to a key. A path may begin at any depth. A key such as `error.code` counts as two keys, and
+   * also matches `error`.
+   */
   matches(parents: readonly (string | number)[], key: string | number): boolean {
     const names = parents.flatMap((parent) => namesOf(`${parent}`));
     return namesOf(`${key}`).some((name) => {

@@ -1,6 +1,6 @@
 import { KeyPaths } from './key-paths.js';
 import { isValueKey, PLACE, secretFrom, type Place } from './secret-keys.js';
-import { TELLING_KEYS } from './summary.js';
+import { IDENTIFYING_KEYS } from './summary.js';
 
 /** What a key says about its value. */
 export interface KeyRule {
@@ -9,14 +9,14 @@ export interface KeyRule {
   readonly holdsHeaders: boolean;
   /** Whether an object with this key is summarized. */
   readonly isSummarized: ((holder: object) => boolean) | undefined;
-  /** Whether none of these matters in plain data. */
+  /** Whether the key needs no special handling in plain data. */
   readonly isOrdinary: boolean;
 }
 
-/** Keys may be data, so the cache starts over once it has this many of their characters. */
+/** Keys may be arbitrary data, so the cache is cleared once its keys have this many characters in total. */
 const MAX_SIZE = 50_000;
 
-/** Examines each key once, because a log call has the same keys every time. */
+/** Caches the rule of each key, because a log call has the same keys every time. */
 export class KeyRules {
   readonly paths: KeyPaths;
   readonly #rules = new Map<string, KeyRule>();
@@ -37,7 +37,7 @@ export class KeyRules {
       secretFrom: secretFrom(name),
       mayEndPath: this.paths.mayEndAt(key),
       holdsHeaders: /^(?:raw|request|response)?_?headers$/i.test(name),
-      isSummarized: TELLING_KEYS.get(key),
+      isSummarized: IDENTIFYING_KEYS.get(key),
       isOrdinary: false,
     };
     // A header can also be a pair of `name` and `value`.

@@ -14,12 +14,12 @@ export function readMember(parent: object, key: string | number): unknown {
   }
 }
 
-/** Copies the fields of a caller, so that each getter runs once and no output meets one. Never throws. */
+/** Copies the fields of a caller, so that each getter runs once, and never inside an output. Never throws. */
 export function readFields(fields: Fields, isLiteral: boolean): Record<string, unknown> {
   try {
     if (isLiteral) return { ...fields };
   } catch {
-    // Reading them one by one finds the culprit.
+    // The fields are read one by one below, to find the one that throws.
   }
   const entries: (readonly [string, unknown])[] = [];
   try {
@@ -36,7 +36,7 @@ export function isError(value: unknown): boolean {
     // The native check is slow, and only needed for other realms.
     return value instanceof Error || (!(value instanceof Object) && types.isNativeError(value));
   } catch {
-    // A proxy may refuse to name its prototype.
+    // Reading the prototype of a proxy may throw.
     return false;
   }
 }
@@ -50,7 +50,7 @@ export function peekMember(parent: object, key: string): unknown {
       if (descriptor !== undefined) return descriptor.value;
     }
   } catch {
-    // A proxy may refuse to say.
+    // Reading a descriptor from a proxy may throw.
   }
   return undefined;
 }

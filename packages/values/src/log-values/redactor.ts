@@ -6,13 +6,13 @@ import { isCredentialHeader, isSecretPair, isValueKey, namesSecret, PLACE, type 
 import { mayHaveUrl, redactText } from './secret-text.js';
 import { isSummarized, summarize } from './summary.js';
 
-/** The budget of the quick check: 1,000 members, or fewer levels than a log prints. */
+/** The budget of the quick check. It allows 1,000 members, and fewer levels of nesting than a log prints. */
 const MAX_ORDINARY = 1_000;
 const NESTING_COST = 12;
 
 /**
- * Takes the credentials out of what is logged, before any output sees it. It changes no object, and returns a value without
- * credentials as it is. Never throws.
+ * Redacts the credentials in logged values before any output sees them. It changes no object, and returns a value
+ * without credentials as it is. Never throws.
  */
 export class Redactor {
   #rules: KeyRules;
@@ -20,12 +20,15 @@ export class Redactor {
   #errors = 0;
   #liveValues = 0;
 
-  /** @param paths - further keys to hide. @throws a `TypeError` unless it is a list of keys and paths */
+  /**
+   * @param paths - further keys and paths to redact
+   * @throws a `TypeError` unless `paths` is a list of keys and paths
+   */
   constructor(paths: readonly string[] = []) {
     this.#rules = new KeyRules(paths);
   }
 
-  /** Grows with each value that has an error in it, so that no other needs to be searched for errors. */
+  /** Counts the values that contained an error, so that a caller need not search the other values for errors. */
   get errors(): number {
     return this.#errors;
   }
@@ -58,8 +61,8 @@ export class Redactor {
 
   /**
    * Does the work of {@link fields} for the values of an object literal, in place.
-   * @param areOrdinary - what {@link areOrdinary} says about the keys, which the caller can remember
-   * @returns false, with the values as they were, if an object needs the closer look of {@link fields}
+   * @param areOrdinary - the result of {@link areOrdinary} for the keys, which the caller can cache
+   * @returns false, and leaves the values unchanged, if an object needs the full check of {@link fields}
    */
   redactListed(keys: readonly string[], values: unknown[], areOrdinary: boolean): boolean {
     let at = 0;
@@ -86,12 +89,15 @@ export class Redactor {
     return this.#run(key, value, PLACE.plain);
   }
 
-  /** For what a log finds in an error by itself, which its caller has not chosen. */
+  /**
+   * Redacts a detail that a log extracts from an error. The rules are stricter, because the caller has not chosen to
+   * log it.
+   */
   detail(key: string, value: unknown): unknown {
     return this.#run(key, value, PLACE.instance);
   }
 
-  /** For a value without a key. */
+  /** Redacts a value that has no key. */
   value(value: unknown): unknown {
     return this.#run(undefined, value, PLACE.plain);
   }
@@ -114,7 +120,8 @@ export class Redactor {
     const isPair = isSecretPair((key) => copy[key]);
     for (const key in copy) copy[key] = this.#run(key, copy[key], isPair && isValueKey(key) ? PLACE.secret : place);
     if (this.#liveValues === liveValues) return copy;
-    // The fields may be the options of a client, with a callback further down.
+    // The strings are checked again with stricter rules, because the fields may be the options of a client, with a
+    // nested callback.
     for (const key in copy) if (typeof copy[key] === 'string') copy[key] = this.detail(key, copy[key]);
     return copy;
   }
@@ -129,7 +136,7 @@ export class Redactor {
     if (redaction.hasError) this.#errors += 1;
     if (!redaction.isLive || place >= PLACE.live) return shown;
     this.#liveValues += 1;
-    // A function may come after the password beside it.
+    // The value is redacted again with stricter rules, because the function that was found may come after a password.
     return this.#run(key, value, PLACE.live);
   }
 }
@@ -138,8 +145,8 @@ const isScalar = (value: unknown): boolean =>
   value === null || (typeof value !== 'object' && typeof value !== 'function' && typeof value !== 'symbol');
 
 /**
- * Recognizes small plain data with nothing to hide, which is nearly all that is logged, without allocating.
- * @returns what is left of the budget, which also ends cycles; a negative number for any other data
+ * Recognizes small plain data with nothing to redact, without allocating. Nearly all logged values are of this kind.
+ * @returns the remaining budget, which also ends cycles, or a negative number for any other data
  */
 function skipOrdinary(value: object, rules: KeyRules, budget: number): number {
   let left = budget - NESTING_COST;

@@ -1,6 +1,6 @@
 import { isSecretName } from '../secret/secret-name.js';
 
-/** Where a value is. Each place hides more than the one before. */
+/** The kinds of places in which a value can be. Each place redacts more than the one before it. */
 export const PLACE = {
   /** Data that the caller has put together. */
   plain: 0,
@@ -19,13 +19,16 @@ const CUSTOM_HEADER = /-(?:authorization|auth|token|secret|password|api-?key|(?:
 const SHORT_NAME = /^(?:auth|encrypt|pass|pwd|pfx|jwt|bearer|cookies|session[-_]?id)$|[-_](?:auth|pass|pwd|jwt)$/i;
 const CAMEL_NAME = /[a-z](?:Auth|Pass|Pwd|Jwt)$/;
 const PASSWORD = /pass(?:w(?:or)?d|phrase|code)/i;
-/** Unlike `tokenType` and `secretName`, these name the secret itself. */
+/** Matches keys that name the secret itself, unlike `tokenType` and `secretName`. */
 const SECRET_ITSELF = /(?:token|secret|credential)(?:s|[-_]?(?:value|string))?$|secret[-_]?id$/i;
 const SECRET_KEY =
   /(?:api|access|auth|master|private|secret|encrypt(?:ion)?|signing|subscription|gossip|cluster|client|hmac|ssh|tls|ssl)[-_]?keys?$/i;
-/** Cursors, rates, and facts about a password. */
+/** Matches keys that only look secret: pagination cursors, rates, and facts about a password. */
 const HARMLESS = /(?:next|page|continuation|per)[-_]?token$|[-_]at$|(?:file|path|policy|length|(?:ed|es)at)$/i;
-/** A number under any other secret name is a count, as in `maxTokens`. */
+/**
+ * Matches keys whose value is secret even if it is a number. A number under any other secret key is a count, as in
+ * `maxTokens`.
+ */
 const NUMERIC_SECRET = /(?:pass(?:w(?:or)?d|phrase|code)|pwd|token|secret|api[-_]?key)$/i;
 const MIN_KEY_LENGTH = 16;
 
@@ -53,6 +56,9 @@ export const isSecretPair = (read: (key: string) => unknown): boolean =>
 export const isSecretNumber = (key: string, value: unknown): boolean =>
   (typeof value === 'number' || typeof value === 'bigint') && NUMERIC_SECRET.test(key);
 
-/** Most keys are those of caches, tables and the like, which are shorter than those of ciphers and APIs. */
+/**
+ * Whether a field named like `key` is harmless. Most such values are keys of caches or tables, which are shorter than
+ * the keys of ciphers and APIs.
+ */
 export const isOrdinaryKey = (key: string, value: unknown): boolean =>
   typeof value === 'string' && value.length < MIN_KEY_LENGTH && /key$/i.test(key) && secretFrom(key) === PLACE.live;

@@ -1,10 +1,11 @@
 import { peekMember, readMember, type Fields } from './read-fields.js';
 
 /**
- * The keys that give away the messages of Node.js, the responses and settings of axios, and the responses of undici, each with a
- * test that confirms it. Keys also identify plain objects, such as a spread copy and what pino has serialized.
+ * The keys that identify the HTTP messages of Node.js, the responses and settings of axios, and the responses of
+ * undici. Each has a function that confirms the match. Keys also identify plain objects, such as a spread copy or the
+ * output of pino's serializers.
  */
-export const TELLING_KEYS: ReadonlyMap<string, (value: object) => boolean> = new Map([
+export const IDENTIFYING_KEYS: ReadonlyMap<string, (value: object) => boolean> = new Map([
   ['rawHeaders', (value: object) => memberOf(value, 'socket') !== undefined],
   ['_header', (value: object) => memberOf(value, 'outputData') !== undefined],
   ['config', (value: object) => memberOf(value, 'statusText') !== undefined && isSettings(partOf(value, 'config'))],
@@ -13,7 +14,7 @@ export const TELLING_KEYS: ReadonlyMap<string, (value: object) => boolean> = new
   ['trailers', (value: object) => isStream(partOf(value, 'body'))],
 ]);
 
-/** Where the wrappers of Fastify, hapi, Koa and HTTP clients keep a message. */
+/** The members in which the wrappers of Fastify, hapi, Koa and HTTP clients keep an HTTP message. */
 const PARTS = ['raw', 'config', 'req', 'request', 'options'];
 
 /** Whether a class instance is a request, a response, a socket or another stream, whose members hold what it carries. */
@@ -26,7 +27,7 @@ export function isSummarized(value: object): boolean {
 export const isRequestOptions = (value: object): boolean =>
   typeof memberOf(value, 'method') === 'string' && partOf(value, 'headers') !== undefined;
 
-/** Says what such an object is, without its headers, query and body. */
+/** Describes a request, response or stream without its headers, query and body. */
 export function summarize(value: object): Fields {
   const parts = [value, ...PARTS.map((key) => readPart(value, key))];
   const find = (type: string, ...keys: readonly string[]): unknown =>
@@ -45,7 +46,9 @@ export function summarize(value: object): Fields {
   return Object.fromEntries(Object.entries(summary).filter(([, member]) => member !== undefined));
 }
 
-/** Not `instanceof`, which would load `node:http` and undici, and miss their imitations. */
+/**
+ * Recognizes an HTTP message by its shape. `instanceof` would load `node:http` and undici, and miss their imitations.
+ */
 const isMessage = (value: object | undefined): boolean =>
   Array.isArray(memberOf(value, 'rawHeaders')) ||
   (has(value, 'setHeader') && has(value, 'end')) ||
@@ -56,11 +59,11 @@ const isStream = (value: object | undefined): boolean => has(value, 'pipe') && h
 const isSettings = (value: object | undefined): boolean =>
   ['transformRequest', 'validateStatus'].some((key) => memberOf(value, key) !== undefined);
 
-/** Includes WebSockets. */
+/** Whether a value is a socket or a WebSocket. */
 const isSocket = (value: object): boolean =>
   has(value, 'setNoDelay') || (has(value, 'send') && 'bufferedAmount' in value);
 
-/** The getters of an unknown class may have effects. */
+/** Reads a member without running a getter, because the getters of an unknown class may have side effects. */
 const memberOf = (value: object | undefined, key: string): unknown => value && peekMember(value, key);
 
 const readOf = (value: object | undefined, key: string): unknown => value && readMember(value, key);

@@ -46,7 +46,7 @@ export async function* decodeTextStream(chunks: AsyncIterable<Uint8Array>): Asyn
   if (decoder !== undefined) decodeWith(decoder, new Uint8Array(), { line });
 }
 
-/** Whether bytes declare that they are text. */
+/** Whether bytes begin with a byte order mark, which declares that they are text. */
 export const hasByteOrderMark = (bytes: Uint8Array): boolean => getBOMEncoding(bytes) !== null;
 
 /** Removes a byte order mark and converts line endings to `\n`. */

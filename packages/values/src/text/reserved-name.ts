@@ -7,8 +7,8 @@ export const unreservedName = (name: string): string =>
   name.startsWith(RESERVED_PREFIX) ? name.slice(RESERVED_PREFIX.length) : name;
 
 /**
- * Says that a caller means the built-in route or RPC method of a name. Only agents of 0.6.0 read it, because an extension of
- * theirs may have that name too.
+ * Marks a request as meant for the built-in route or RPC method with its name. Only agents of 0.6.0 read the header,
+ * because one of their extensions may use the same name.
  */
 export const BUILT_IN_HEADER = 'x-steppe-built-in';
 

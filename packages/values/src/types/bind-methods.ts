@@ -1,6 +1,9 @@
 type Method = (...args: unknown[]) => unknown;
 
-/** Unlike a proxy of one, these have the private fields that the methods need. */
+/**
+ * The instances whose methods are bound. Unlike a proxy of an instance, they have the private fields that the methods
+ * need.
+ */
 const INSTANCES = new WeakSet<object>();
 
 /**
@@ -14,7 +17,7 @@ export function bindMethods<Name extends string>(
 ): void {
   INSTANCES.add(object);
   for (const name of names) {
-    // The key gives the function its name.
+    // The computed key gives the function its name.
     const { [name]: value } = {
       [name](this: object, ...args: unknown[]): unknown {
         const isSibling = this !== object && INSTANCES.has(this) && this.constructor === object.constructor;

@@ -15,7 +15,7 @@ export interface CallWatchDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly positions: SourcePositions;
-  /** Whether a hook on the promises of the process may find out where a call waits. */
+  /** Whether a promise hook may be installed in the process, to find out where a call waits. */
   readonly mayTrace: boolean;
 }
 
@@ -23,7 +23,7 @@ export interface CallLimit {
   /** Default: none. */
   readonly timeoutMs?: number | undefined;
   readonly signal?: AbortSignal | undefined;
-  /** The warning comes at once when this aborts, because the caller then stops waiting. */
+  /** The caller's deadline. When it aborts, the warning is logged at once, because the caller then stops waiting. */
   readonly deadline?: AbortSignal | undefined;
   /** How long the caller has asked it to wait. The warning and `timeoutMs` count from then. */
   readonly expectedMs?: number;
@@ -50,8 +50,9 @@ export class CallWatch {
   }
 
   /**
-   * Calls `step`, and settles like its result, or rejects at the limit. The profile `goroutine` lists it until it ends.
-   * @param call - such as `extension "acme": TaskDriver "vm": start()`
+   * Calls `step` and settles like its result, or rejects at the limit. The profile `goroutine` lists the call until it
+   * ends.
+   * @param call - the name of the call, such as `extension "acme": TaskDriver "vm": start()`
    */
   watch<T>(call: string, step: () => Promise<T>, limit: CallLimit): Promise<T> {
     if (this.#isClosed) return step();
@@ -96,7 +97,10 @@ export class CallWatch {
     for (const release of this.#watched) release();
   }
 
-  /** Tracing slows down all promises, so only the first call of a method is traced, and those after a recent warning. */
+  /**
+   * Whether to trace a call. Tracing slows down all promises, so it is limited to the first call of a method, and to
+   * calls after a recent warning.
+   */
   #isSuspect(call: string, nowMs: number): boolean {
     const isFirst = !this.#called.has(call);
     this.#called.add(call);

@@ -225,7 +225,7 @@ const withAllocation = (result: Contract): Contract =>
 function withCheckedMemory(allocation: AllocHookContext, at: Place): AllocHookContext {
   const remember = async (value: unknown): Promise<void> => {
     is.optional(is.storable)(value, { ...at, path: 'remember(value)' });
-    // A copy, because the value is written again with each later change of the allocation.
+    // The value is copied, because it is written again with each later change of the allocation.
     return allocation.remember(structuredClone(value));
   };
   return viewOf(allocation, new Map([['remember', remember]]));

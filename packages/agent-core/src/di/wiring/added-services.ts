@@ -28,7 +28,7 @@ export class AddedServices {
   readonly #primitives = new Map<string, string>();
   readonly #deactivations: Deactivation[] = [];
   readonly #calls: CallWatch;
-  /** False if the program passes in the built-in modules too. */
+  /** Whether built-in modules can be told from added ones. They cannot if the program passes in both. */
   readonly knowsBuiltIns: boolean;
   #deactivated: Promise<void> | undefined;
 

@@ -1,9 +1,12 @@
 import type { Logger } from '@steppe/runtime';
 
-/** The warnings that were given when an agent was composed, by agent. */
+/** The warnings that were logged while each agent was composed. */
 export const START_WARNINGS: WeakMap<object, readonly string[]> = new WeakMap();
 
-/** Warns once of each name of an added module that a later version may need. The log has no sinks until the agent is composed. */
+/**
+ * Warns once about each name in an added module that a later version of Steppe may need. The log has no sinks until the
+ * agent is composed.
+ */
 export class ExtensionWarnings {
   readonly #given = new Set<string>();
   #logger: Logger | undefined;

@@ -110,7 +110,10 @@ export class ModuleLoader implements Wiring {
     }
   }
 
-  /** Call after the last module, so that no handler of theirs comes after the checks. */
+  /**
+   * Installs the checks of rebound services. Call it after the last module is loaded, so that the checks run after the
+   * activation handlers of all modules.
+   */
   watchRebound(): void {
     for (const binding of this.bindings)
       if (this.#mayBeBuiltIn(binding.service)) watchRebound(this.#container, binding);
@@ -179,7 +182,10 @@ export class ModuleLoader implements Wiring {
     };
   }
 
-  /** A user's own class may be a token too. `composeAgent` does not tell it from a built-in one. */
+  /**
+   * Whether a token may be built in. A user's own class can be a token too, and `composeAgent` cannot tell it from a
+   * built-in class.
+   */
   #mayBeBuiltIn(service: ServiceIdentifier): boolean {
     return typeof service !== 'function' || this.builtIn.size === 0 || this.builtIn.has(service);
   }

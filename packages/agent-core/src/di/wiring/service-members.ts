@@ -18,7 +18,7 @@ const CLASSES: ReadonlySet<string> = new Set([
   'StallWatch',
 ]);
 
-/** The required members of interfaces, which the built-in classes cannot tell, because they may have more. */
+/** The required members of interfaces. They cannot be read from the built-in classes, which may have more members. */
 const INTERFACES = {
   AgentAddresses: 'gossipHost http rpcBound rpcPort rpc rpcHost peer',
   AllocLink: 'disks restartSlots addresses clientAllocs allocations signIdentities updateAllocs',
@@ -60,11 +60,12 @@ const INTERFACES = {
   WorkerPool: 'workers configuration reconfigure setLeading',
 } as const;
 
-/** A test compares these with the types. */
+/** This type lets a test compare the lists with the interfaces. */
 export type ListedMembers = typeof INTERFACES;
 
 /**
- * The members that every implementation needs; none if they are not known. Contributions have contracts instead.
+ * The members that every implementation of a service needs, or an empty list if they are not known. Contributions are
+ * checked by contracts instead.
  * @param readInner - returns the built-in instance, or `undefined` if it is not known
  */
 export function requiredMembers(service: ServiceIdentifier, readInner: () => unknown): readonly string[] {
@@ -77,7 +78,7 @@ export function requiredMembers(service: ServiceIdentifier, readInner: () => unk
   return CLASSES.has(name) ? membersOfInner() : (listed[name.replace(/^Default/, '')]?.split(' ') ?? []);
 }
 
-/** Own and inherited members, without those of every object. */
+/** The own and inherited members of a value, except those of `Object.prototype`. */
 const membersOf = (value: object | null): readonly string[] =>
   value === null
     ? []

@@ -32,7 +32,7 @@ export function wireAgent(entries: readonly ModuleEntry[]): AgentType {
     clock: container.get(Clock),
     positions: container.get(SourcePositions, { optional: true }) ?? new DefaultPositions(),
     logger: container.get(Logger).named('agent'),
-    // An embedded agent leaves the promises of its host alone, unless that tracks origins.
+    // An embedded agent installs no promise hook in its host, unless the host already tracks origins.
     mayTrace: resourceSampler() !== undefined,
   }));
   const services = new AddedServices(calls, { knowsBuiltIns: entries.some(({ origin }) => origin === undefined) });

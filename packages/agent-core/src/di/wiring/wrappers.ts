@@ -14,7 +14,7 @@ type Replacing = Pick<AddedBinding, 'service' | 'origin'>;
  */
 export function checkReplacement({ service, origin }: Replacing, replacement: unknown, readInner: () => unknown): void {
   const wrapper = Object(replacement) as object;
-  // A proxy that forwards a member without a value looks like one that lacks it.
+  // If a proxy forwards a member whose value is `undefined`, the member looks missing although it is not.
   const isForwarded = (key: string): boolean => types.isProxy(wrapper) && isUnset(readInner(), key);
   const lost = requiredMembers(service, readInner).filter((key) => lacks(wrapper, key) && !isForwarded(key));
   if (lost.length === 0) return;
@@ -23,10 +23,12 @@ export function checkReplacement({ service, origin }: Replacing, replacement: un
   );
 }
 
-/** Checks a service that was bound anew when it is created. It may wrap `DefaultNAME`. */
+/**
+ * Checks the replacement of a rebound service when the container creates it. The replacement may wrap `DefaultNAME`.
+ */
 export function watchRebound(container: Container, binding: AddedBinding): void {
   const { service, target } = binding;
-  // The container activates no alias.
+  // inversify runs no activation handler for an alias.
   if (target !== undefined) return;
   const builtIn = Symbol.for(serviceName(service).replace(/(?<!\w)\w+$/, `Default${pointName(service)}`));
   container.onActivation(service, (context, replacement) => {
@@ -35,10 +37,10 @@ export function watchRebound(container: Container, binding: AddedBinding): void 
   });
 }
 
-/** A proxy without a `has` trap has members that only reading finds. */
+/** Also reads the member, because `in` misses the members of a proxy without a `has` trap. */
 const lacks = (value: object, key: string): boolean => !(key in value) && isUnset(value, key);
 
-/** A getter that throws before the start has a value later. */
+/** A getter that throws counts as set, because it may have a value once the agent has started. */
 function isUnset(owner: unknown, key: string): boolean {
   try {
     return Reflect.get(owner as object, key) === undefined;

@@ -4,7 +4,7 @@ import type { Clock, Logger, Phase, Startable } from '@steppe/runtime';
 import { FairSemaphore, rateLimitedLogger, withSignals } from '@steppe/runtime/internal';
 import type { StateReader, StateStore } from '@steppe/state';
 import { collectNamed } from '../../contributions/collect-named.js';
-import { lackOf, type RegionRules } from '../../contributions/region-rules.js';
+import { describeMissingRule, type RegionRules } from '../../contributions/region-rules.js';
 import { regionError } from '../../errors.js';
 import { readJob } from '../../scheduling/job-rows.js';
 import type { JobSettings } from '../job-settings.js';
@@ -17,7 +17,7 @@ import { admitAll, objectionsOf, type Review, type Verdict } from './verdict.js'
 
 export interface JobAdmissionsDeps {
   readonly rules: readonly JobAdmission[];
-  /** Default: no rule is missing. */
+  /** The region's rules. If they are absent, no rule counts as missing. */
   readonly regionRules?: Pick<RegionRules, 'missing'>;
   readonly state: Pick<StateStore, 'snapshot'>;
   readonly clock: Clock;
@@ -98,7 +98,7 @@ export class JobAdmissions implements Startable {
    * @throws JOB_ADMISSION_CONFLICT, NO_LEADER while the server stops, and what `work` throws
    */
   async run<T>({ caller, callerSignal }: Caller, work: Work<T>): Promise<T> {
-    const refusals = this.#deps.regionRules?.missing().map(lackOf) ?? [];
+    const refusals = this.#deps.regionRules?.missing().map(describeMissingRule) ?? [];
     if (refusals.length > 0) return work((_reader, job) => ({ job, refusals, warnings: [] }));
     // Transactions apply the built-in rule themselves.
     if (this.#deps.rules.length === 0) return work(admitAll);

@@ -12,7 +12,7 @@ type Placement = Partial<Pick<NodeRegistration, 'nodeClass' | 'datacenter'>>;
 /** A node that registers, and what its JWTs have proved. */
 export interface Applicant {
   readonly node: Pick<NodeRegistration, 'id' | 'name' | 'nodePool'> & Placement;
-  /** Of its secret. */
+  /** The digest of the node's secret. */
   readonly digest: string;
   readonly isOfServer?: boolean;
   readonly token?: NodeClaims | JwtFault | undefined;

@@ -22,7 +22,7 @@ export interface NodeClaims {
   readonly nodePool: string;
   /** Unix milliseconds. */
   readonly issuedAtMs: number;
-  /** Of the state when an introduction token was issued. Earlier releases wrote none. */
+  /** The index of the state when an introduction token was issued. Earlier releases wrote none. */
   readonly index?: number;
   /** The join token that an introduction token was issued for, if any. */
   readonly joinTokenId?: string;

@@ -61,7 +61,7 @@ export class NodeEvictions {
       const node = tx.get(NODES, id);
       const evaluations =
         node === undefined ? remainingEvaluations(tx, id, context) : evaluationsOfNode(tx, node, context);
-      // The state may have both the node and its eviction, as a leader before 0.3.0 has left it.
+      // A leader before 0.3.0 may have left both the node and its eviction in the state.
       if (node !== undefined || tx.get(NODE_EVICTIONS, id) === undefined) endAccess(tx, id, context.nowMs);
       revokeUnsharedKeys(tx, id);
       return evaluations;

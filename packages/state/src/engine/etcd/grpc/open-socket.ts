@@ -6,7 +6,7 @@ import { errorMessage, type Secret } from '@steppe/values';
 import { connect as connectTcp, isIP, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 
-/** Environment variables, of which those that name proxies are read. */
+/** The environment variables from which the proxy settings are read. */
 export type ProxyEnvironment = Readonly<Record<string, string | undefined>>;
 
 /** PEM strings. */
@@ -53,7 +53,7 @@ export async function openSocket(options: SocketOptions, clock: Clock): Promise<
 }
 
 const UNIX = 'unix:';
-/** The interface of a link-local address, which a URL cannot have. */
+/** Matches the interface name in a link-local address, which a URL cannot contain. */
 const ZONE = /%[\w.-]{1,64}/;
 
 async function openUnixSocket(path: string, stepMs: number, clock: Clock): Promise<Socket> {
