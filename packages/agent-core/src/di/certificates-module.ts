@@ -8,9 +8,8 @@ import { ownSource } from '../certificates/own-source.js';
 import { ServerSource } from '../certificates/server-source.js';
 import { JoinResolver } from '../join/join-resolver.js';
 import { Reloader } from '../reload/reloader.js';
-import { CertificateRoutes } from '../routes/certificate-routes.js';
 import { RpcCertificates } from '../rpc/rpc-certificates.js';
-import { HttpRouteContribution, Reloadable } from './tokens.js';
+import { Reloadable } from './tokens.js';
 
 /** Issues certificates on servers, and renews the agent's own. */
 export const certificatesModule = new ContainerModule(({ bind }) => {
@@ -46,9 +45,4 @@ export const certificatesModule = new ContainerModule(({ bind }) => {
   );
   bind(Startable).toService(CertificateRenewal);
   bind(Reloadable).toService(CertificateRenewal);
-  provide(
-    bind(HttpRouteContribution),
-    { renewal: CertificateRenewal },
-    ({ renewal }) => new CertificateRoutes(renewal),
-  );
 });

@@ -12,13 +12,10 @@ import { CommandRoutes } from '../routes/client/command-routes.js';
 import { TaskProfileRoutes } from '../routes/client/task-profile-routes.js';
 import { PortRoutes } from '../routes/client/port-routes.js';
 import { RequestLogRoutes } from '../routes/client/request-log-routes.js';
-import { ServersRoutes } from '../routes/servers-routes.js';
 import { HttpRouteContribution } from './tokens.js';
 
 /** `/v1/client`, on every agent; one without the client role forwards the requests. */
 export const clientRoutesModule = new ContainerModule(({ bind }) => {
-  provide(bind(ServersRoutes), { client: optional(ClientRuntime) }, ({ client }) => new ServersRoutes(ofRole(client)));
-  bind(HttpRouteContribution).toService(ServersRoutes);
   provide(
     bind(ClientFilesRoutes),
     { client: optional(ClientRuntime), clock: Clock },

@@ -1,6 +1,7 @@
 import { closedPortsModule } from './closed-ports-module.js';
 import { combineModules } from './combine-modules.js';
 import { joinModule } from './join-module.js';
+import { agentApiModule } from '../agent-api/module.js';
 import { lifecycleModule } from './lifecycle-module.js';
 import { observabilityModule } from './observability-module.js';
 import { metricsModule } from './metrics-module.js';
@@ -25,6 +26,7 @@ export const commonModule = combineModules([
   certificatesModule,
   closedPortsModule,
   joinModule,
+  agentApiModule,
   agentRoutesModule,
   clientRoutesModule,
   diagnosticsModule,

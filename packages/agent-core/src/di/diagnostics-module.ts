@@ -1,14 +1,11 @@
-import { IsolationProbe } from '@steppe/client/internal';
-import { AgentConfig } from '@steppe/config/di';
-import { Clock, many, MetricSource, namedLogger, provide } from '@steppe/runtime/di';
+import { Clock, MetricSource, namedLogger, provide } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AgentClock } from '../clock/agent-clock.js';
 import { HEALTHY } from '../health/health-check.js';
 import { memberName } from '../identity/agent-identity.js';
-import { DiagnosticsRoutes } from '../routes/diagnostics-routes.js';
-import { AgentIdentity, HealthCheck, HttpRouteContribution } from './tokens.js';
+import { AgentIdentity, HealthCheck } from './tokens.js';
 
-/** The offset of the agent's clock, and what `steppe doctor` asks an agent. */
+/** The offset of the agent's clock, as a metric and in its health. */
 export const diagnosticsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(AgentClock),
@@ -24,9 +21,4 @@ export const diagnosticsModule = new ContainerModule(({ bind }) => {
       check: () => (clock.warning === undefined ? HEALTHY : { ok: true, message: clock.warning }),
     }));
   }
-  provide(
-    bind(HttpRouteContribution),
-    { config: AgentConfig, checks: many(HealthCheck), probes: many(IsolationProbe), clock: Clock },
-    ({ config, ...deps }) => new DiagnosticsRoutes(config, deps),
-  );
 });

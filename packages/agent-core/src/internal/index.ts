@@ -95,3 +95,6 @@ export { verifyAuditLog } from '../audit/verify-audit-log.js';
 export { ServerPauseGuard } from '../di/tokens.js';
 export { harmfulPause, requireSurvival } from '../lifecycle/pause-guard.js';
 export type { PauseGuard } from '../lifecycle/pause-guard.js';
+export { defineResource } from '../agent-api/resource.js';
+export type { AnyResourceContract, HandlersOf, ResourceContract } from '../agent-api/resource.js';
+export { resourcesModule } from '../agent-api/resources-module.js';

@@ -1,6 +1,6 @@
 import type { AgentName, AnsweredBy, Query } from '@steppe/http';
 import { AGENT } from '@steppe/http/schema';
-import { parseTarget } from './monitor/log-options.js';
+import { parseTarget } from '../agent-api/logs/log-options.js';
 import { hasTarget } from './target-query.js';
 
 /**

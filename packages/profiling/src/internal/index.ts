@@ -18,3 +18,4 @@ export { ownFrames } from '../goroutine/activities.js';
 export { followStep } from '../goroutine/follow-step.js';
 export { resourceSampler } from '../goroutine/track-origins.js';
 export { frameTitle } from '../format/shown-stack.js';
+export { BUILT_IN_PROFILES } from '../profiler/profiler-parts.js';

@@ -1,7 +1,7 @@
 import type { Query } from '@steppe/http';
 import { FLAG, listOf, TEXT } from '@steppe/http/schema';
 import { parseFollowParameters, type FollowParameters } from '@steppe/log-stream/internal';
-import { agentError } from '../errors.js';
+import { agentError } from '../../routes/errors.js';
 import { parseOption } from './log-options.js';
 
 /** What {@link parseFollow} reads. */

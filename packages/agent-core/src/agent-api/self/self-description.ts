@@ -2,15 +2,12 @@ import { encodeAgentConfig, type AgentConfig } from '@steppe/config';
 import { encodeMember, type Member } from '@steppe/domain';
 import { ZERO_MEMBER } from '@steppe/domain/internal';
 import type { LoadedExtension } from '@steppe/extension';
-import { defineRoute, json, type HttpRouteContribution } from '@steppe/http';
 import { collectByKey } from '@steppe/runtime';
 import { JsonSnapshot } from '@steppe/values';
-import { BUILD, REVISION } from '../identity/build.js';
-import type { StatsSection } from '../stats/stats-section.js';
-import { NAMED_AGENT, NAMED_AGENT_QUERY } from './named-agent.js';
-import { AGENT_SELF } from './schemas/agent.js';
+import { BUILD, REVISION } from '../../identity/build.js';
+import type { StatsSection } from '../../stats/stats-section.js';
 
-export interface SelfRoutesDeps {
+interface SelfDescriptionDeps {
   /** Returns the current configuration. */
   readonly config: () => AgentConfig;
   /** Returns this server's gossip member; `undefined` without the server role. */
@@ -19,34 +16,20 @@ export interface SelfRoutesDeps {
   readonly extensions?: readonly LoadedExtension[] | undefined;
 }
 
-/** `GET /v1/agent/self`: an agent's configuration (with redacted secrets), extensions, gossip member and statistics. */
-export class SelfRoutes implements HttpRouteContribution {
-  readonly #deps: SelfRoutesDeps;
+/** Encodes an agent's configuration (with redacted secrets), extensions, gossip member and statistics. */
+export class SelfDescription {
+  readonly #deps: SelfDescriptionDeps;
   readonly #sections: ReadonlyMap<string, StatsSection>;
   #shared: JsonSnapshot | undefined;
   #encoded: { readonly config: AgentConfig; readonly snapshot: JsonSnapshot } | undefined;
 
-  constructor(deps: SelfRoutesDeps) {
+  constructor(deps: SelfDescriptionDeps) {
     this.#deps = deps;
     this.#sections = collectByKey('StatsSection', deps.sections, (section) => section.name);
   }
 
-  readonly routes = [
-    defineRoute({
-      path: '/v1/agent/self',
-      methods: ['GET'],
-      summary: 'Read the configuration, member and statistics of an agent.',
-      describes: { query: NAMED_AGENT_QUERY, reply: AGENT_SELF },
-      ...NAMED_AGENT,
-      // Nomad: clients read their own agent's settings with the region of their other requests.
-      ignoresRegion: true,
-      acl: { requires: ['AgentRead'], tokenErrors: 'explained' },
-      handle: () => json(this.#snapshot()),
-    }),
-  ];
-
   /** Requests in the same event loop turn share one result, because they are simultaneous. */
-  #snapshot(): JsonSnapshot {
+  snapshot(): JsonSnapshot {
     if (this.#shared === undefined) {
       this.#shared = this.#read();
       setImmediate(() => (this.#shared = undefined));
@@ -69,7 +52,7 @@ export class SelfRoutes implements HttpRouteContribution {
     });
   }
 
-  /** Encoded again only when the configuration changes. */
+  /** The configuration is encoded again only when it changes. */
   #config(): JsonSnapshot {
     const config = this.#deps.config();
     if (this.#encoded?.config === config) return this.#encoded.snapshot;
@@ -81,7 +64,7 @@ export class SelfRoutes implements HttpRouteContribution {
   }
 }
 
-/** Without its settings, which may contain secrets. */
+/** The settings of an extension are left out, because they may contain secrets. */
 const encodeExtension = ({ name, module, package: from }: LoadedExtension): Readonly<Record<string, string>> => ({
   Name: name,
   Module: module,

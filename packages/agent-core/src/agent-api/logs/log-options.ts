@@ -3,9 +3,9 @@ import { FLAG, TEXT } from '@steppe/http/schema';
 import { validateServiceName } from '@steppe/log-stream/internal';
 import { parseLogLevel, type LogLevel } from '@steppe/runtime';
 import { errorMessage, goQuote, parseGoBool, parseGoDuration } from '@steppe/values';
-import { agentError } from '../errors.js';
-import { LOG_LEVEL } from '../schemas/agent.js';
-import { targetQuery } from '../target-query.js';
+import { agentError } from '../../routes/errors.js';
+import { LOG_LEVEL } from '../../routes/schemas/agent.js';
+import { targetQuery } from '../../routes/target-query.js';
 
 const PLAIN = { plain: { ...FLAG, description: 'Whether to send the log as text, without frames.' } };
 

@@ -4,10 +4,10 @@ import type { HeapSnapshotOptions } from '@steppe/profiling';
 import { RecordingLogger, SimClock } from '@steppe/testing';
 import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
-import { harmfulPause, type PauseGuard } from '../lifecycle/pause-guard.js';
-import { ApiRelay } from '../relay/api-relay.js';
-import { encodeRelayHead, PAUSE_HEADER } from '../relay/relay-method.js';
-import { HeapSnapshotRoutes } from './heap-snapshot-routes.js';
+import { harmfulPause, type PauseGuard } from '../../lifecycle/pause-guard.js';
+import { ApiRelay } from '../../relay/api-relay.js';
+import { encodeRelayHead, PAUSE_HEADER } from '../../relay/relay-method.js';
+import { snapshotReply } from './snapshot-reply.js';
 
 function request(guards: readonly PauseGuard[] = []) {
   const [clock, logger, leave, pause] = [new SimClock(), new RecordingLogger(), new AbortController(), jest.fn()];
@@ -16,8 +16,8 @@ function request(guards: readonly PauseGuard[] = []) {
     pause();
     return Readable.from([Buffer.from('{}')]);
   };
-  const { routes } = new HeapSnapshotRoutes({ directory: '' }, { profiler: { heapSnapshot }, guards, clock, logger });
-  const reply = routes[0]?.handle({ signal: leave.signal } as never) as Promise<Extract<Reply, { kind: 'chunks' }>>;
+  const deps = { directory: '', profiler: { heapSnapshot }, guards, clock, logger };
+  const reply = snapshotReply(deps, leave.signal) as Promise<Extract<Reply, { kind: 'chunks' }>>;
   return { clock, logger, leave, pause, reply };
 }
 

@@ -8,7 +8,7 @@ import {
   type FollowParameters,
 } from '@steppe/log-stream/internal';
 import type { LogLevel } from '@steppe/runtime';
-import { agentError } from '../errors.js';
+import { agentError } from '../../routes/errors.js';
 import { invalidOption } from './follow-options.js';
 
 interface Parameters extends FollowParameters {
