@@ -16,7 +16,7 @@ export const JOIN_TOKEN_BYTES = { id: 6, secret: 16 } as const;
 
 const PREFIX = 'steppe1';
 const TOKEN = /^steppe1-(server|client)-([\da-f]{12})-([\da-f]{32})-([\da-f]{64})-[\da-f]{4}$/;
-/** The same for both roles. */
+/** A token has this length for both roles. */
 const LENGTH = 130;
 
 /** One word that needs no quotes in a shell. Its checksum tells a copying mistake from a server with another CA. */

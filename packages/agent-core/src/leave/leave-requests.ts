@@ -26,7 +26,7 @@ export class LeaveRequests implements Startable {
   #current = new AbortController();
   #unwatch: (() => void) | undefined;
 
-  /** @param directory - of the role's state; `undefined` if it stores none */
+  /** @param directory - the directory of the role's state; `undefined` if it stores none */
   constructor(directory: string | undefined, deps: { readonly departure: Departure; readonly logger: Logger }) {
     this.#directory = directory;
     this.#departure = deps.departure;

@@ -36,7 +36,7 @@ export class MetricsCollector {
   readonly #options: MetricsRegistryOptions;
   readonly #deps: MetricsCollectorDeps;
 
-  /** @param options - those of the agent's registry, so that sources are named, labeled and filtered alike */
+  /** @param options - the options of the agent's registry, so that sources are named, labeled and filtered alike */
   constructor(options: MetricsRegistryOptions, deps: MetricsCollectorDeps) {
     // Sources only report what exists in the region and on this node, so their cardinality is already bounded.
     this.#options = { ...options, maxSeries: Number.POSITIVE_INFINITY, transientLabels: [] };

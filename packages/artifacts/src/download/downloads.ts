@@ -28,7 +28,7 @@ export type UploadFetcher = (request: {
 }) => Promise<void>;
 
 interface DownloadsDeps {
-  /** Without it, the sources of uploads fail. */
+  /** Fetches uploads. If it is absent, artifacts whose source is an upload fail. */
   readonly fetchUpload?: UploadFetcher | undefined;
   readonly program: Pick<DownloadProgram, 'run'>;
   readonly settings: Pick<DownloadSettings, 'limits' | 'allowsOutsideLinks'>;

@@ -6,7 +6,7 @@ import { mergeLayers } from './merge.js';
 
 /**
  * Decodes a block that the configuration stores in raw form, and applies the defaults.
- * @param key - of the block, for messages
+ * @param key - the key of the block, for messages
  * @throws CONFIG_KEY_UNKNOWN, CONFIG_VALUE_INVALID for an invalid configuration built in code
  */
 export function formSettings<B extends Block>(form: FreeForm, settings: B, key: string): ConfigOf<B> {

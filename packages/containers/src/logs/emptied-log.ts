@@ -7,7 +7,7 @@ import { readLog } from './log-reader.js';
 
 interface EmptiedLogDeps {
   readonly open: (request: Pick<LogRequest, 'since' | 'until' | 'signal'>) => Promise<LogResponse>;
-  /** @param time - of an entry after which the log was emptied */
+  /** @param time - the time of an entry after which the log was emptied */
   readonly onEmptied: (time: string) => void;
   readonly signal: AbortSignal;
   readonly clock: Clock;

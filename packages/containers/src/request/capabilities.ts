@@ -18,7 +18,7 @@ export interface CapabilityLists {
 }
 
 /**
- * Returns the capabilities to add to and drop from the engine's defaults. @param allowed - those that tasks may have
+ * Returns the capabilities to add to and drop from the engine's defaults. @param allowed - the capabilities that tasks may have
  * @throws DRIVER_START_REFUSED if the task wants others
  */
 export function capabilities({ add, drop }: CapabilityLists, allowed: readonly string[]): CapabilityLists {

@@ -64,7 +64,10 @@ export class ContainerCores {
     void this.align();
   }
 
-  /** Adds a container of a task without reserved cores. @param cores - those that it has; empty if unknown */
+  /**
+   * Adds a container of a task without reserved cores.
+   * @param cores - the cores that it has; empty if unknown
+   */
   add(containerId: string, cores = ''): void {
     this.#containers.set(containerId, cores);
     void this.align();

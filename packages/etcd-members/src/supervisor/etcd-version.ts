@@ -8,7 +8,7 @@ const VERSION_TIMEOUT_MS = 10_000;
  * @param version - `undefined` if it is not known yet
  */
 export function etcdEnvironment(version: string | undefined, arch: string = process.arch): Record<string, string> {
-  // Without it, etcd's own arm64 builds of 3.4 exit, even for `--version`. Later versions warn about the variable.
+  // Without this variable, etcd's own arm64 builds of 3.4 exit, even for `--version`. Later versions warn about the variable.
   const needsConsent = arch === 'arm64' && (version === undefined || version.startsWith('3.4.'));
   return needsConsent ? { ETCD_UNSUPPORTED_ARCH: arch } : {};
 }

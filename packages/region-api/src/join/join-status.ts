@@ -37,7 +37,10 @@ export class JoinStatus {
     if (regionIdentity(state.snapshot()) === undefined) await state.transact((tx) => ensureRegionIdentity(tx, random));
   }
 
-  /** @param id - of a node or a server @throws NO_LEADER */
+  /**
+   * @param id - the ID of a node or a server
+   * @throws NO_LEADER
+   */
   async read(id: string): Promise<AgentStatus> {
     const { state, etcdClusterId } = this.#deps;
     const { problem, awaitsVote = false } = await this.#inspect(id);

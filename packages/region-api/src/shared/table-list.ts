@@ -41,7 +41,7 @@ export class TableList {
 
   /**
    * Returns synchronously if there is nothing to wait for.
-   * @param parameters - of the route itself
+   * @param parameters - the route's own parameters
    * @param list - reads the page that the request asks for
    */
   reply(

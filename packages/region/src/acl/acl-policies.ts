@@ -8,7 +8,7 @@ export class AclPolicies {
   readonly #state: StateStore;
   readonly #resources: readonly AclResource[];
 
-  /** @param resources - those that extensions add to the policy language */
+  /** @param resources - the resources that extensions add to the policy language */
   constructor(state: StateStore, resources: readonly AclResource[] = []) {
     this.#state = state;
     this.#resources = resources;

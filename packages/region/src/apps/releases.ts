@@ -101,7 +101,7 @@ export function pinnedVersions(releases: Releases): ReadonlySet<number> {
 }
 
 /**
- * @param versions - those that the service job has
+ * @param versions - the versions that the service job has
  * @returns the releases that stay in the record, and the contents that a revert or the leader can still need
  */
 export function pruned(

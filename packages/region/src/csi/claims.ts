@@ -14,7 +14,7 @@ export interface HeldClaim {
 export const csiClaimsOf = (reader: StateReader, namespace: string, volumeId: string): readonly HeldClaim[] =>
   claimsAmong(reader, reader.find(ALLOCATIONS, 'csiVolume', csiVolumeKey(namespace, volumeId)), volumeId);
 
-/** @param allocations - of the volume's namespace, and not terminal on their nodes */
+/** @param allocations - the allocations in the volume's namespace that are not terminal on their nodes */
 export const claimsAmong = (
   reader: StateReader,
   allocations: Iterable<Allocation>,

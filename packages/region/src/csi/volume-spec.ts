@@ -73,7 +73,10 @@ export function settingsOf(spec: CsiVolumeSpec): VolumeSettings {
   };
 }
 
-/** Users cannot read secrets and mount flags, so an update that omits them keeps them. @param stored - those before it */
+/**
+ * Users cannot read secrets and mount flags, so an update that omits them keeps them.
+ * @param stored - the secrets before the update
+ */
 export function secretsOf({ secrets, mountOptions }: CsiVolumeSpec, stored?: VolumeSecrets): VolumeSecrets {
   const flags = mountOptions?.mountFlags;
   const keepsFlags = flags === undefined || isSameJson(flags, REDACTED_MOUNT_FLAGS);

@@ -57,7 +57,8 @@ export class AllocReports {
 
   /**
    * Resolves when the reports are stored.
-   * @param epoch - of the node's view of the state; a stop ordered before a restore must not affect the restored state
+   * @param epoch - the epoch of the node's view of the state; a stop ordered before a restore must not affect the
+   *   restored state
    * @throws ALLOC_REPORT_INVALID, EPOCH_MISMATCH, NODE_SECRET_MISMATCH, and what a transaction throws
    */
   report(node: NodeCredentials, reports: readonly AllocReport[], epoch?: string): Promise<void> {

@@ -14,7 +14,7 @@ const HOUR = 60 * MINUTE;
 const FAR = 60 * 24 * HOUR;
 
 let region: RegionFixture;
-/** Of the service under test, which spares the timers of the region hours of work. */
+/** Only the service under test gets this clock, which spares the timers of the region hours of work. */
 let clock: SimClock;
 beforeEach(async () => {
   region = new RegionFixture();

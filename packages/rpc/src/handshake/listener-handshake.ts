@@ -18,7 +18,7 @@ const NO_CREDENTIALS =
 export interface ListenerHandshake {
   readonly self: RpcIdentity;
   readonly security: ConnectionSecurity;
-  /** Without it, no node can prove its identity, so there are no reverse sessions. */
+  /** If these keys are absent, no node can prove its identity, so there are no reverse sessions. */
   readonly nodeKeys?: NodeKeys | undefined;
   readonly checkPeer?: ((peer: RpcPeerIdentity, socket: Socket) => string | undefined) | undefined;
   /** Whether to offer standby for reverse links. */

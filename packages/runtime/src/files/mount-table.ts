@@ -15,7 +15,7 @@ export function parseMounts(table: string): readonly Mount[] {
 }
 
 export interface MountInfo extends Pick<Mount, 'mountpoint' | 'type'> {
-  /** The same for all mounts of a file system. */
+  /** All mounts of a file system have the same device ID. */
   readonly deviceId: string;
   /** The path in the file system that appears at the mountpoint. */
   readonly root: string;

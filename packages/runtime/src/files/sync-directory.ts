@@ -35,7 +35,7 @@ export function syncDirectorySync(path: string): void {
 /**
  * Creates a directory and its missing parents, and flushes their names. It also flushes the name of a directory that
  * exists, because a concurrent call may just have created it.
- * @param mode - of each new directory, before the umask
+ * @param mode - the mode of each new directory, before the umask
  */
 export async function makeDirectoryDurably(path: string, mode: number = 0o777): Promise<void> {
   const directory = resolve(path);

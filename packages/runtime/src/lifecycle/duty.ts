@@ -31,7 +31,7 @@ export interface DutyOptions {
 
 export interface DutyDeps {
   readonly clock: Clock;
-  /** Without it, failed rounds are only repeated. */
+  /** Logs failed rounds. If it is absent, they are only repeated. */
   readonly logger?: Logger | undefined;
   /** Adds jitter to retries. */
   readonly random?: Random | undefined;

@@ -17,7 +17,7 @@ export const timestamp = (ms: number): string =>
   Number.isNaN(ms) ? 'an invalid date' : new Date(ms).toISOString().replace(/\.\d+Z$/, 'Z');
 
 /**
- * @param code - of the verification, such as `CERT_HAS_EXPIRED`
+ * @param code - the error code of the verification, such as `CERT_HAS_EXPIRED`
  * @param peer - from `getPeerCertificate(true)`
  */
 export function certificateFault(

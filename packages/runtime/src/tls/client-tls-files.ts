@@ -15,7 +15,7 @@ interface TlsFiles {
 
 /**
  * Reads the TLS options of one request. The files are read each time, because certificates are rotated.
- * @param block - of the configuration, for messages
+ * @param block - the name of the configuration block, for messages
  */
 export async function readClientTls(block: string, files: TlsFiles): Promise<ClientTlsOptions> {
   const { caFile, caPem = '', caPath = '', certFile, keyFile, tlsServerName: serverName, verify } = files;

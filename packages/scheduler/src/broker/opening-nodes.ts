@@ -30,7 +30,7 @@ export class OpeningNodes {
     this.#clock = clock;
   }
 
-  /** @param evaluation - of a system job, for the node that has opened */
+  /** @param evaluation - the evaluation of a system job, for the node that has opened */
   add(evaluation: Evaluation): void {
     const { priority, nodeId } = evaluation;
     const job = this.#jobs.get(keyOf(evaluation)) ?? { priority, nodeIds: new Set(), unseen: new Set() };

@@ -85,7 +85,7 @@ const failedOf = ({ leaving }: ClassifiedAllocations): readonly Allocation[] =>
 
 /**
  * Counts the canaries that a group still needs.
- * @param canaries - those that await promotion
+ * @param canaries - the canaries that await promotion
  * @param outdated - number of allocations that have to be replaced because the job has changed
  */
 export function lackingCanaries(input: GroupInput, canaries: ClassifiedAllocations, outdated: number): number {

@@ -8,7 +8,7 @@ import { isHalted } from '../deployments/job-deployments.js';
  * @param strategy - `undefined` if the group is updated without a deployment
  * @param current - the deployment of the job's current version; `undefined` if it is still being created
  * @param holders - the allocations of the group that have a slot
- * @param inPlace - those that join the deployment now
+ * @param inPlace - the allocations that join the deployment now
  */
 export function updateLimit(
   strategy: UpdateStrategy | undefined,

@@ -4,7 +4,10 @@ import type { StateOptions } from '@steppe/state';
 import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 
-/** The database of a region's only server, with the way back from its loss. @param directory - that of the server */
+/**
+ * The database of a region's only server, with the way back from its loss.
+ * @param directory - the server's directory
+ */
 export function localDatabase({ dataDir, acl, tls }: AgentConfig, directory: string): StateOptions {
   const folder = join(directory, 'state');
   const files = findBootstrapFiles(dataDir || directory, tls);

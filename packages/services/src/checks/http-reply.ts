@@ -35,7 +35,7 @@ export class HttpReplyReader {
   #isClosed = false;
   #linesBytes = 0;
 
-  /** @param method - of the request */
+  /** @param method - the method of the request */
   constructor(method: string) {
     this.#reading = this.#readReply(method);
   }

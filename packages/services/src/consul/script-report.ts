@@ -28,7 +28,7 @@ export class ScriptReport {
   readonly #deps: ScriptReportDeps;
   readonly #end = new AbortController();
 
-  /** @param id - of the check in Consul */
+  /** @param id - the ID of the check in Consul */
   constructor(id: string, { source, offered }: Pick<PlacedCheck, 'source' | 'offered'>, deps: ScriptReportDeps) {
     this.#id = id;
     this.#check = source;

@@ -19,7 +19,7 @@ export class FileTooLarge extends Error {}
 /**
  * Writes a file of a task atomically, unless it has the same content. With `keepInode`, the old file is overwritten in
  * place.
- * @param owner - of new directories, and of the file unless its attributes name another user
+ * @param owner - the owner of new directories, and of the file unless its attributes name another user
  * @returns whether the content is new
  */
 export async function writeTaskFile(

@@ -5,7 +5,7 @@ export const STORE_PROVIDER = 'vault';
 
 /**
  * The text after `Template failed: `, in the form that Nomad has.
- * @param name - of the request, such as `vault.read(PATH)`
+ * @param name - the name of the request, such as `vault.read(PATH)`
  */
 export const finalText = (name: string, { kind, message }: StoreFailure): string =>
   kind === 'absent' ? `${name}: ${message}` : `${name}: ${name}: ${message}`;

@@ -67,7 +67,10 @@ const INSTANCES = goList(INSTANCE);
 
 const SERVICES = goList(v.object({ Services: goList(v.object({ ServiceName: text, Tags: goList(v.string()) })) }));
 
-/** Returns where data of the cluster comes from; `undefined` for other data. @param namespace - of the task */
+/**
+ * Returns where data of the cluster comes from; `undefined` for other data.
+ * @param namespace - the namespace of the task
+ */
 export function apiSource(request: DataRequest, namespace: string): ApiSource | undefined {
   switch (request.kind) {
     case 'variable': {

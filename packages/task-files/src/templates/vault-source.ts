@@ -73,7 +73,7 @@ export class VaultSource {
 
   /**
    * Records which secrets a file contains, for a restarted agent that does not render it. Never rejects.
-   * @param keys - of their requests
+   * @param keys - the keys of their requests
    */
   saveUsed(destination: string, keys: readonly string[]): Promise<void> {
     return this.#records.of(`file ${destination}`).save(keys.length === 0 ? undefined : `[${keys.join(',')}]`);
@@ -86,7 +86,10 @@ export class VaultSource {
     return tryDecodeJson(v.array(v.unknown()), text ?? '[]')?.filter((each) => v.is(DEPENDENCY, each)) ?? [];
   }
 
-  /** Removes the record of a secret that no template uses any longer. @param key - of its request */
+  /**
+   * Removes the record of a secret that no template uses any longer.
+   * @param key - the key of its request
+   */
   forget(key: string): void {
     void this.#records.of(key).save(undefined);
   }

@@ -25,7 +25,10 @@ type WatchDeps = WatchedSourceDeps & {
   readonly pollMs?: number | undefined;
   /** The parameters that say which servers may answer; default: any. */
   readonly consistency?: string;
-  /** Waits between reads that may not block; default: 30 s. @param bytes - of the last reply */
+  /**
+   * Waits between reads that may not block; default: 30 s.
+   * @param bytes - the size of the last reply
+   */
   readonly waitToPoll?: (bytes: number) => Promise<void>;
   /** Sees each changed reply before the listener does. */
   readonly inspect?: (reply: TaskApiReply) => Promise<void>;

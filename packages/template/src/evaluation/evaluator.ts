@@ -361,7 +361,7 @@ export class Evaluator {
     return piped === undefined ? value : piped.value;
   }
 
-  /** @param type - of the parameter; `undefined` for a value whose fields are read */
+  /** @param type - the type of the parameter; `undefined` for a value whose fields are read */
   #evaluateArgument(operand: Operand, dot: GoValue, type: ParameterType | undefined): GoValue {
     this.#place = operand;
     const check = (value: GoValue): GoValue => (type === undefined ? value : checkedArgument(value, type));

@@ -33,9 +33,9 @@ export const der = {
   bitString: (bytes: Uint8Array, unused = 0): Buffer => tagged(0x03, Buffer.from([unused]), bytes),
   nothing: (): Buffer => tagged(0x05),
   yes: (): Buffer => tagged(0x01, Buffer.from([0xff])),
-  /** @param number - of an optional field that contains other values */
+  /** @param number - the tag number of an optional field that contains other values */
   field: (number: number, ...parts: readonly Uint8Array[]): Buffer => tagged(0xa0 + number, ...parts),
-  /** @param number - of an optional field that contains plain bytes */
+  /** @param number - the tag number of an optional field that contains plain bytes */
   plainField: (number: number, bytes: Uint8Array): Buffer => tagged(0x80 + number, bytes),
 } as const;
 

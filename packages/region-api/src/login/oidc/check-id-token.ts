@@ -7,7 +7,7 @@ type Expected = Readonly<Record<'clientId' | 'code' | 'accessToken', string>>;
 
 /**
  * Makes the checks of an ID token that `openid-client` omits (OpenID Connect Core, 3.1.3.7 and 3.1.3.8).
- * @param claims - of the token, whose signature and times have been verified
+ * @param claims - the claims of the token, whose signature and times have been verified
  */
 export function checkIdToken(jwt: string, claims: Claims, expected: Expected): void {
   const { alg = '' } = decodeProtectedHeader(jwt);

@@ -82,7 +82,7 @@ export class EtcdBlobs {
     return this.resolve(row) ?? row;
   }
 
-  /** @param events - those of one commit */
+  /** @param events - the events of one commit */
   changesIn(events: readonly WatchEvent[]): BlobChanges {
     const rows = new Map<string, string | undefined>();
     const deleted: string[] = [];

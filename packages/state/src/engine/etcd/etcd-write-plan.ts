@@ -28,7 +28,7 @@ const MAX_DELETIONS = 1_024;
 
 /**
  * Moves the largest rows into blobs until the commit fits into one request.
- * @param prefix - of the rows' keys
+ * @param prefix - the prefix of the rows' keys
  * @throws STATE_TRANSACTION_TOO_LARGE if its keys alone do not fit
  */
 export function planCommit(mutations: readonly Mutation[], prefix: string, { blobs, random }: PlanDeps): WritePlan {
@@ -70,7 +70,10 @@ export function planCommit(mutations: readonly Mutation[], prefix: string, { blo
   };
 }
 
-/** Stages all rows of an image. @param prefix - of a generation that is not in use */
+/**
+ * Stages all rows of an image.
+ * @param prefix - the prefix of a generation that is not in use
+ */
 export function planReplacement(
   image: StateImage,
   prefix: string,

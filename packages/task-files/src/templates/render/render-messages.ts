@@ -57,7 +57,7 @@ export interface Renderer {
 export const isUnconfigured = (error: string): boolean =>
   /needs (Vault|Consul), which this node has not configured$/.test(error);
 
-/** The same for equal requests. */
+/** A key that is the same for equal requests. */
 export const requestKey = (request: Dependency): string => JSON.stringify(request);
 
 /** Whether a request changes something in Vault. */
