@@ -1,13 +1,14 @@
 // `test.mjs PART... [FLAGS OF turbo run]` runs builds, static checks and tests, one part after the other, and prints their totals. The
 // first failure ends the run, unless `--continue` is given. With `--summary`, it prints the totals of the parts' last runs instead.
-// `--label=NAME` stores a run as `NAME-PART`. The part `changed` takes a commit as its next argument.
+// `--label=NAME` stores a run as `NAME-PART`. The part `areas` takes a commit as its next argument.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suitesOf } from '../tooling/jest/tiers.mjs';
 import { TIER_FLAGS } from '../tooling/jest/vm-modules.mjs';
-import { listChanges, selectSystemTests } from './changed-tests.mjs';
+import { listChanges } from './git-changes.mjs';
+import { selectSystemTests } from './test-areas.mjs';
 import { showProgress } from './test-progress.mjs';
 import {
   checkEntry,
@@ -27,7 +28,7 @@ const TURBO_TASKS = {
   integration: 'jest:integration',
   system: 'jest:system',
   gate: 'jest:system',
-  changed: 'jest:system',
+  areas: 'jest:system',
   smoke: 'jest:smoke',
   isolation: 'jest:isolation',
 };
@@ -43,7 +44,7 @@ const root = join(import.meta.dirname, '..');
 const runs = join(root, '.turbo/runs');
 const args = process.argv.slice(2);
 const parts = args.filter((arg) => !arg.startsWith('-'));
-const [since] = parts.includes('changed') ? parts.splice(parts.indexOf('changed') + 1, 1) : [];
+const [since] = parts.includes('areas') ? parts.splice(parts.indexOf('areas') + 1, 1) : [];
 const label = args.find((arg) => arg.startsWith('--label='))?.split('=')[1];
 const flags = args.filter((arg) => arg.startsWith('-') && !arg.startsWith('--label=') && arg !== '--list');
 const continues = flags.includes('--continue');
@@ -73,8 +74,8 @@ function selectSuites(part) {
     throw new Error(`"${part}" is not a tier. To run single files, use: npx jest ${part}`);
   }
   if (WITHOUT_TESTS.includes(part)) return [];
-  if (part !== 'changed') return suitesOf(root, part);
-  if (since === undefined) throw new Error('Name the commit to compare with: npm run test:changed -- COMMIT');
+  if (part !== 'areas') return suitesOf(root, part);
+  if (since === undefined) throw new Error('Name the commit to compare with: npm run test:areas -- COMMIT');
   const selected = selectSystemTests(root, listChanges(root, since));
   return suitesOf(root, 'system').map((suite) => ({
     ...suite,
@@ -103,7 +104,7 @@ async function runParts() {
 
 async function runPart(part, suites) {
   const files = suites.flatMap((suite) => suite.files);
-  if (part === 'changed' && files.length === 0) {
+  if (part === 'areas' && files.length === 0) {
     process.stdout.write(`No system test concerns the changes since ${since}.\n`);
     return [];
   }
@@ -112,7 +113,7 @@ async function runPart(part, suites) {
   const logFile = join(root, '.cache/test-reports', `${name}.log`);
   const progress = QUIET.has(part) ? { name, fileCount: files.length, logFile } : undefined;
   const { code, tasks } = await runTurbo(TURBO_TASKS[part], progress, {
-    ...((part === 'gate' || part === 'changed') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
+    ...((part === 'gate' || part === 'areas') && { STEPPE_SYSTEM_FILES: files.join(' ') }),
     ...(part === 'gate' && GATE_VARIABLES),
     // The compiler and the linter are Go programs, which then collect garbage less often.
     ...(WITHOUT_TESTS.includes(part) && { GOGC: '300' }),

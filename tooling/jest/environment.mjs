@@ -51,7 +51,9 @@ export default class SteppeEnvironment extends TestEnvironment {
     // Each `expect` captures a stack, for which Jest allows 100 frames.
     this.global.Error.stackTraceLimit = 25;
     this.global[Symbol.for('steppe.cleanups')] = this.#cleanups;
-    if (runtime !== undefined) {
+    // Coverage counters belong to one file, and watch mode must see the edits between its runs.
+    const { collectCoverage, watch, watchAll } = config.globalConfig;
+    if (runtime !== undefined && !collectCoverage && !watch && !watchAll) {
       this.#restoreGlobals = saveGlobals(this.global);
       shared.set(id, this);
     }

@@ -7,6 +7,8 @@ import { readNeeds, tierOf } from './tiers.mjs';
 
 /** Set by `scripts/test.mjs`. Plain Jest runs every file exactly once. */
 const { STEPPE_ON_FAILURE } = process.env;
+/** Set by `scripts/test-changed.mjs`. No file starts after this time, which is in milliseconds since the epoch. */
+const DEADLINE = Number(process.env.STEPPE_TEST_DEADLINE ?? Number.POSITIVE_INFINITY);
 
 export default class SteppeRunner extends TestRunner {
   #listeners = new Map();
@@ -26,11 +28,14 @@ export default class SteppeRunner extends TestRunner {
   }
 
   async runTests(tests, watcher, options) {
+    // Some tests start Jest themselves, which must not inherit the deadline.
+    delete process.env.STEPPE_TEST_DEADLINE;
     // A debugger needs the tests in its own process.
     const isIsolated = (test) => tierOf(test.path) === 'system' && !this._globalConfig.runInBand;
     const shared = tests.filter((test) => !isIsolated(test));
     // Unlike Jest's `bail`, this lets the running files finish, so that they stop their agents.
-    const isInterrupted = () => watcher.isInterrupted() || (STEPPE_ON_FAILURE === 'stop' && this.#hasFailed);
+    const isInterrupted = () =>
+      watcher.isInterrupted() || Date.now() > DEADLINE || (STEPPE_ON_FAILURE === 'stop' && this.#hasFailed);
     if (shared.length > 0) await super.runTests(shared, { isInterrupted, on: watcher.on.bind(watcher) }, options);
     if (tests.some(isIsolated) && !isInterrupted()) await this.#runSystemFiles(tests.filter(isIsolated), watcher);
   }

@@ -15,10 +15,14 @@ const rank = ({ path }) => GROUPS.indexOf(GROUPS.find((group) => group?.test(pat
  * Files of one package share their modules, which are lost when a worker is replaced, so they run in a row. Those of `test/` take
  * longest, and come first.
  */
-const packageOf = ({ context: { config } }) => (config.runtime === undefined || config.id === 'test' ? '' : config.id);
+const packageOf = ({ context: { config } }) =>
+  config.runtime === undefined || config.id.startsWith('test.') ? '' : config.id;
 
 export default class GroupSequencer extends Sequencer {
   async sort(tests) {
+    // `npm run test:changed` names the most relevant files first, because the others may not run before its deadline.
+    if (process.env.STEPPE_TEST_DEADLINE !== undefined)
+      return tests.toSorted((a, b) => process.argv.indexOf(a.path) - process.argv.indexOf(b.path));
     const sorted = await super.sort(tests);
     return sorted.toSorted((a, b) => rank(a) - rank(b) || packageOf(a).localeCompare(packageOf(b)));
   }

@@ -2,6 +2,7 @@
 // running them before V8 has optimized them, would cost more than most tests. Test files and their fixtures still load anew.
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createRequire } from 'node:module';
+import { pathToFileURL } from 'node:url';
 
 const { default: Runtime } = createRequire(import.meta.url)('jest-runtime');
 
@@ -34,8 +35,10 @@ export default class SharingRuntime extends Runtime {
     for (const storage of storages) storage.disable();
     storages.clear();
     const { esModuleRegistry, internalModuleRegistry } = this.registries;
+    // A mutation run repeats the same test file.
+    const prefixes = ['@jest/globals/', pathToFileURL(this._testPath).href, ...UNSHARED];
     for (const key of esModuleRegistry.keys()) {
-      if (key.startsWith('@jest/globals/') || UNSHARED.some((url) => key.startsWith(url))) esModuleRegistry.delete(key);
+      if (prefixes.some((prefix) => key.startsWith(prefix))) esModuleRegistry.delete(key);
     }
     for (const key of internalModuleRegistry.keys()) if (FRAMEWORK.test(key)) internalModuleRegistry.delete(key);
   }

@@ -39,6 +39,12 @@ function namePattern(tier) {
 /** The tier of a file; `undefined` if it is not a test. */
 export const tierOf = (path) => TIERS.find((tier) => new RegExp(namePattern(tier)).test(path));
 
+/** The parts that together run every test file exactly once. */
+const PARTS = [...TIERS, 'docs'];
+
+/** The part that runs a test file. */
+export const partOf = (path) => PARTS.find((part) => new RegExp(testPattern(part)).test(path));
+
 const NEEDS = ['real-time', 'registry'];
 
 /**
@@ -62,17 +68,22 @@ export function workspaceDirectories(root) {
   return [...nested, 'test', 'bench'].filter((directory) => existsSync(join(root, directory, 'package.json')));
 }
 
+/** Lists the test files of a package, relative to the root: those of one part, or all. */
+export function listTests(root, directory, part) {
+  const pattern = new RegExp(testPattern(part));
+  return readdirSync(join(root, directory, 'src'), { recursive: true })
+    .map((name) => `${directory}/src/${name.replaceAll(sep, '/')}`)
+    .filter((path) => pattern.test(path));
+}
+
 /** The packages that have tests of a tier, as `{ directory, resultsFile, files }`. Paths are relative to the root. */
 export function suitesOf(root, tier) {
-  const pattern = new RegExp(testPattern(tier));
   return workspaceDirectories(root)
     .map((directory) => ({
       directory,
       // Each package runs its own unit tests. The other tiers run from the root.
       resultsFile: join(tier === 'unit' ? directory : '', resultsFile(tier)),
-      files: readdirSync(join(root, directory, 'src'), { recursive: true })
-        .map((name) => `${directory}/src/${name.replaceAll(sep, '/')}`)
-        .filter((path) => pattern.test(path)),
+      files: listTests(root, directory, tier),
     }))
     .filter(({ files }) => files.length > 0);
 }

@@ -14,6 +14,6 @@ test('fixed seeds keep all promises, and reach every feature and branch', async 
     coverage.add({ reached: [...reached, ...history.features.map((name) => `feature: ${name}`)] });
   }
   const missed = [...coverage.counts].filter(([, count]) => count === 0).map(([name]) => name);
-  // After a change of the generator, `npm run mutate -- --choose 2000` finds new seeds.
+  // After a change of the generator, `npm run mutate:scheduler -- --choose 2000` finds new seeds.
   expect(missed).toEqual([]);
 });

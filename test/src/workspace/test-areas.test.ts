@@ -5,7 +5,7 @@ import { root, workspaceDirs } from './workspace-dirs.js';
 
 type Paths = readonly string[];
 
-const { beginsWithAny, readAreas, selectSystemTests } = (await import(join(root, 'scripts/changed-tests.mjs'))) as {
+const { beginsWithAny, readAreas, selectSystemTests } = (await import(join(root, 'scripts/test-areas.mjs'))) as {
   beginsWithAny: (path: string, prefixes: Paths) => boolean;
   readAreas: (root: string) => {
     everything: Paths;

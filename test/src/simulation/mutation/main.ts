@@ -1,4 +1,4 @@
-// `npm run mutate`: plants small faults, and reports which of them survive the fixed seeds and the regression histories.
+// `npm run mutate:scheduler`: plants small faults, and reports which of them survive the fixed seeds and the regression histories.
 import { randomInt } from 'node:crypto';
 import { appendFileSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
@@ -17,7 +17,7 @@ import type { Verdict } from './fault-thread.js';
 import { findFaults, type Fault } from './faults.js';
 import { bundle, inThreads, Runner } from './runner.js';
 
-const USAGE = `Usage: npm run mutate -- [options]
+const USAGE = `Usage: npm run mutate:scheduler -- [options]
 
   --faults N     the size of the sample (default: 60)
   --seed SEED    decides the sample (default: random)

@@ -1,23 +1,9 @@
 // Selects the system tests that concern a change. `test/areas.json` says which sources and tests belong together.
-import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join, posix, sep } from 'node:path';
 import { suitesOf, tierOf } from '../tooling/jest/tiers.mjs';
 
 const RELATIVE_IMPORT = /(?:from |import\(|import )'(\.\.?\/[^']+)\.js'/g;
-
-/** @returns {string[]} the paths that differ from a commit, including uncommitted and untracked files */
-export function listChanges(root, commit) {
-  const git = (...args) => {
-    const { status, stdout, stderr, error } = spawnSync('git', args, { cwd: root, encoding: 'utf8' });
-    if (status !== 0) throw new Error(`Failed to compare with "${commit}": ${error?.message ?? stderr.trim()}`);
-    return stdout.split('\0').filter(Boolean);
-  };
-  return [
-    ...git('diff', '--name-only', '--no-renames', '-z', '--end-of-options', commit, '--'),
-    ...git('ls-files', '--others', '--exclude-standard', '-z'),
-  ];
-}
 
 /**
  * @returns {{ everything: string[], nothing: string[], areas: Record<string, { sources: string[], tests: string[] }> }} the
