@@ -7,7 +7,9 @@ import { plan } from './plan.mjs';
 import { TrialWorker } from './trial-worker.mjs';
 
 const FIRST_PASS_TIMEOUT_MS = 300_000;
-/** A file hangs if it needs this many times as long as in the first pass, plus the time in which a new process loads its modules. */
+/** A test may wait for a condition as long as its whole file took in the first pass, plus this time. */
+const EXTRA_WAIT_MS = 1_000;
+/** A file hangs if it needs this many times that wait, plus the time in which a new process loads its modules. */
 const SLOWDOWN = 3;
 const LOADING_MS = 15_000;
 /** A mutant is in an endless loop if it runs this many times as often as the original code. */
@@ -68,9 +70,10 @@ export default class MutationRunner {
     if (baselines.length === 0) return 'uncovered';
     if (isStatic) worker.stop();
     for (const { test, hits, durationMs } of baselines) {
-      const timeoutMs = SLOWDOWN * durationMs + LOADING_MS;
+      const waitMs = durationMs + EXTRA_WAIT_MS;
+      const timeoutMs = SLOWDOWN * waitMs + LOADING_MS;
       const hitLimit = HIT_FACTOR * ((hits[id] ?? 0) + HIT_FACTOR);
-      const { failure, isTimeout } = await worker.run(test, { activeMutant: id, hitLimit, timeoutMs });
+      const { failure, isTimeout } = await worker.run(test, { activeMutant: id, hitLimit, waitMs, timeoutMs });
       if (failure !== undefined) return isTimeout ? 'timeout' : 'killed';
     }
     return 'survived';

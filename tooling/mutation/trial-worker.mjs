@@ -14,7 +14,7 @@ export class TrialWorker {
 
   /**
    * @param {import('jest-runner').Test} test
-   * @param {{ activeMutant?: string, hitLimit?: number, timeoutMs: number }} trial
+   * @param {{ activeMutant?: string, hitLimit?: number, waitMs?: number, timeoutMs: number }} trial
    * @returns {Promise<{ failure?: string, isTimeout?: boolean, hits?: Record<string, number>, staticHits?: Record<string, number> }>}
    */
   async run({ path, context: { config, moduleMap } }, { timeoutMs, ...trial }) {

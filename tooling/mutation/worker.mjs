@@ -8,11 +8,11 @@ const jestWorker = require(join(require.resolve('jest-runner'), '../testWorker.j
 const knownProjects = new Set();
 
 process.on('disconnect', () => process.kill(-process.pid, 'SIGKILL'));
-process.on('message', async ({ path, config, serializableModuleMap, globalConfig, activeMutant, hitLimit }) => {
+process.on('message', async ({ path, config, serializableModuleMap, globalConfig, activeMutant, hitLimit, waitMs }) => {
   if (!knownProjects.has(config.id))
     await jestWorker.setup({ serializableResolvers: [{ config, serializableModuleMap }] });
   knownProjects.add(config.id);
-  Object.assign(switches, { activeMutant, hitLimit, hitCount: 0, currentTestId: 'file' });
+  Object.assign(switches, { activeMutant, hitLimit, waitMs, hitCount: 0, currentTestId: 'file' });
   const coverage = switches.mutantCoverage;
   coverage.perTest = {};
   const failure = await jestWorker.worker({ path, config, globalConfig, context: {} }).then(

@@ -1,4 +1,4 @@
-// `npm run chaos`, whose flags CONTRIBUTING.md describes: injects faults into a region with three workers, drains its nodes,
+// `npm run chaos`, whose flags test/README.md describes: injects faults into a region with three workers, drains its nodes,
 // updates a job with a migrating disk, restores snapshots, and floods the servers. Exits with 1 if a write, task, file or launch
 // was lost, a task duplicated, a drain caused an outage, a flood did harm, an agent crashed, the region did not recover, or if it
 // takes too long until the next server leads. With `--bystander`, it exits with 1 if one team has harmed another.

@@ -36,6 +36,13 @@ describe('an upgrade', () => {
     expect(select([b], { failed: 'root@a', isForced: true })).toEqual({ machines: [b], missed: ['a'] });
   });
 
+  test('of named destinations changes nothing unless it reaches all of them', () => {
+    const selectNamed = (failures: ReadonlyMap<string, string>) =>
+      selectMachines({ destinations: [] }, { reached: [a], failures }, { isForced: false, io });
+    expect(selectNamed(new Map())).toEqual({ machines: [a], missed: [] });
+    expect(() => selectNamed(new Map([['root@b', 'No route.']]))).toThrow('Nothing was changed');
+  });
+
   test('leaves another machine at a destination alone', () => {
     expect(select([a, login('root@b', { nodeId: 'other' })], { failed: '' })).toEqual({ machines: [a], missed: ['b'] });
   });

@@ -16,7 +16,7 @@ import type { DeploymentView } from './deployment-store.js';
 import { pausedOrResumed } from './running-deployment.js';
 import { promotion } from './promotion.js';
 
-/** How many updates are made; see CONTRIBUTING.md. */
+/** How many updates are made; see test/README.md. */
 const UPDATES = Number(process.env['STEPPE_TEST_UPDATES'] ?? 300);
 const UPDATES_PER_REGION = 25;
 const HARDSHIP = { loss: 0.02, maxDelayMs: 100, maxLagMs: 200, slowness: 0.01 };
