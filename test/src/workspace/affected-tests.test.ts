@@ -15,7 +15,7 @@ const { selectAffectedTests } = (await import(join(root, 'scripts/affected-tests
 const manifest = (name: string, fields = {}): string => JSON.stringify({ name: `@steppe/${name}`, ...fields });
 const BARREL = `export { add } from './add.js'; export { sub as minus } from './sub.js'; export * from './more.js';`;
 const FILES: Readonly<Record<string, string>> = {
-  'docs/page.md': '',
+  'docs/empty.txt': '',
   'examples/README.md': '',
   'apps/server/package.json': manifest('server'),
   'apps/server/src/main.ts': `import { mul } from '@steppe/math/internal';`,
@@ -62,7 +62,7 @@ test('an edit of a barrel selects the users of the names that it has redirected'
 
 test('other files select their readers', () => {
   expect(select('packages/math/src/table.txt')).toEqual(['packages/bank/src/lazy.test.ts']);
-  expect(select('docs/page.md')).toEqual(['test/src/docs/links.test.ts']);
+  expect(select('packages/math/NOTES.md')).toEqual(['test/src/docs/links.test.ts']);
   expect(select('packages/bank/package.json')).toHaveLength(3);
   expect(select('pnpm-lock.yaml')).toHaveLength(6);
 });

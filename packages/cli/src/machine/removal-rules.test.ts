@@ -61,7 +61,7 @@ test('the losses of a node are its volumes of all namespaces, its configured vol
         ? [{ Name: 'db', Namespace: 'shop', HostPath: '/srv/db' }]
         : [];
     if (path === '/v1/node/{id}') return { HostVolumes: { db: { ID: 'v', Path: '/srv/db' }, logs: { Path: '/logs' } } };
-    return { Constraints: [{ RTarget: query['id'] === BACKUPS_JOB.id ? 'n' : 'other' }] };
+    return { Stop: false, Constraints: [{ RTarget: query['id'] === BACKUPS_JOB.id ? 'n' : 'other' }] };
   };
   expect(await listLosses({ get } as unknown as ApiClient, 'n')).toEqual([
     'the volume "db" of the namespace "shop", in /srv/db',

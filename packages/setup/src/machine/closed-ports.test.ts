@@ -3,7 +3,7 @@ import { CLOSED_PORTS_FILE } from '@steppe/domain/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { readdirSync } from 'node:fs';
 import type { Layout } from '../plan/layout.js';
-import { checkClosing, openPorts, requireClosedPorts } from './closed-ports.js';
+import { checkFirewall, openPorts, requireClosedPorts } from './closed-ports.js';
 import type { SetupHost } from './setup-host.js';
 
 function createMachine({ closesPorts = true, hasNft = true, hasFile = true } = {}) {
@@ -27,7 +27,7 @@ test.each([
   [false, false, 0],
 ])('with close_ports %s and a working nft %s, a machine has %d problems', async (closesPorts, hasNft, count) => {
   const { agent, host } = createMachine({ closesPorts, hasNft });
-  expect(await checkClosing(agent.settings, host)).toHaveLength(count);
+  expect(await checkFirewall(agent.settings, host)).toHaveLength(count);
 });
 
 test('a setup succeeds only if the agent has the table that it should have', async () => {
