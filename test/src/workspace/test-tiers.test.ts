@@ -59,7 +59,7 @@ test('no test outside of the part `docs` and the system tier reads the manual, w
 });
 
 test('no name has an unknown tier, which would make the file a unit test', () => {
-  expect(scheduled.filter((path) => !/\/[\w-]+(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
+  expect(scheduled.filter((path) => !/\/[\w-]+(\.guards)?(\.integration|\.system)?\.\w+\.ts$/.test(path))).toEqual([]);
 });
 
 test.each(['gate', 'smoke', 'isolation'])('every file of %s exists', (name) => {
