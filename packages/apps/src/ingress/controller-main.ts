@@ -1,2 +1,2 @@
-// The program that `steppe ingress enable` uploads. Its package is private, so this one publishes it.
+// The program that `steppe ingress enable` uploads. `@steppe/ingress` is private, so this package publishes it.
 import '#ingress-controller';

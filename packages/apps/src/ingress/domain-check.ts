@@ -1,3 +1,4 @@
+// Warnings about the domains of an app, for the commands that deploy it and show its status.
 import { UnexpectedResponse, type ApiClient, type IngressStatus } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import type { Route } from '#ingress';
@@ -7,13 +8,16 @@ import type { AppState } from '../record/app-state.js';
 import { rightsOf } from '../record/job-rights.js';
 import { readIngress } from './ingress-status.js';
 
-/** Warnings if nothing will serve the domains of an app. */
+/** Warns if nothing will serve the domains of an app. */
 export async function routeWarnings(client: ApiClient, route: Route): Promise<readonly string[]> {
   if (route.domains.length === 0) return route.sticky === true ? ['"sticky" has no effect without a domain'] : [];
   return ingressWarnings(await readIngress(client, { namespace: route.namespace }), route);
 }
 
-/** Names the values that an app lacks, although the app whose domain it takes over has them. The token may not see that app. */
+/**
+ * Warns if an app takes over a domain but lacks stored values that the present owner has. It stays silent if the token
+ * may not read that owner.
+ */
 export async function takeoverWarnings(
   client: ApiClient,
   app: AppState,
@@ -31,9 +35,8 @@ export async function takeoverWarnings(
       (Namespace !== app.namespace || App !== app.name),
   );
   const warnings: string[] = [];
-  for (const { Name, Namespace, App } of new Map(
-    owners.map((each) => [`${each.Namespace}/${each.App}`, each]),
-  ).values()) {
+  const byApp = new Map(owners.map((each) => [`${each.Namespace}/${each.App}`, each]));
+  for (const { Name, Namespace, App } of byApp.values()) {
     const job = await unlessRefused(client.get('/v1/job/{id}', { id: App, namespace: Namespace }));
     const names = Object.keys(job === undefined ? {} : rightsOf(job).storedKeys);
     const lacking = names.filter((name) => !Object.hasOwn(runtime.storedKeys, name)).join(', ');
@@ -52,7 +55,7 @@ const unlessRefused = <T>(request: Promise<T>): Promise<T | undefined> =>
     throw error;
   });
 
-/** Why domains of an app do not reach it. */
+/** Says why the domains of an app do not reach it, and which command changes that. */
 export function ingressWarnings(
   { Namespaces, Address, Domains }: IngressStatus,
   { namespace, name, domains }: Route,
@@ -71,5 +74,6 @@ export function ingressWarnings(
   ).map((each) => `the domain ${each.Name} belongs to another app; \`${allowCommand(each)}\` gives it to this one`);
 }
 
+/** The command with which an operator hands a domain over to the app that claims it. */
 export const allowCommand = ({ Name, Namespace, App }: IngressStatus['Domains'][number]): string =>
   `steppe ingress allow -namespace=${shellWord(Namespace)} -app=${shellWord(App)} ${shellWord(Name)}`;

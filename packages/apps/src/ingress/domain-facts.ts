@@ -12,6 +12,7 @@ import {
   INGRESS,
   ingressSettingsOf,
   listCertificates,
+  type IngressSettings,
   type Validity,
 } from '#ingress-job';
 import { hazardOf, type IngressHazard } from './ingress-hazard.js';
@@ -31,28 +32,35 @@ interface Deadline {
 
 interface TraefikFacts {
   readonly version: string;
-  /** If it has known holes, the release that should replace it, and how to get there. */
+  /** If the version has known vulnerabilities, the release that should replace it, and how to install that. */
   readonly replacement: { readonly release: string; readonly advice: string } | undefined;
 }
 
 interface CertificateFacts {
-  /** `null` if the ingress presents none. */
+  /** The validity of the presented certificate; `null` if the ingress presents none. */
   readonly validity: Fact<Validity | null>;
-  /** `earlier` is an ACME server that the ingress no longer uses. */
+  /** Where the certificate comes from. `earlier` is an ACME server that the ingress no longer uses. */
   readonly source: 'own' | 'earlier' | 'acme';
   /** What the ingress has last logged about its attempt to get one. */
   readonly error: string | undefined;
-  /** Whether a share holds back its order. */
+  /** Whether a quota holds back its order. */
   readonly isWaiting?: boolean;
 }
 
 export interface DomainFacts extends IngressStatus {
-  /** By the domains that a running ingress serves. */
+  /** The facts about each domain that a running ingress serves. */
   readonly certificates: Readonly<Record<string, CertificateFacts>>;
   /** What makes the running ingress unsafe, if the token may read its job. */
   readonly hazard?: IngressHazard | undefined;
-  /** Of a running ingress. */
+  /** The facts about Traefik, if the ingress is running. */
   readonly traefik?: Fact<TraefikFacts> | undefined;
+}
+
+interface ServedDomains {
+  readonly address: string;
+  readonly domains: readonly string[];
+  /** The settings of the ingress, if the token may read its job. */
+  readonly settings: IngressSettings | undefined;
 }
 
 const AT_ONCE = 8;
@@ -74,37 +82,52 @@ export async function collectDomainFacts(client: ApiClient, deadline: Deadline):
   const settings = ingressSettingsOf(valueOf(job));
   const traefik = collectTraefikFacts(client, job, deadline);
   const hazard = settings && hazardOf(settings);
-  if (domains.length === 0) return { ...ingress, hazard, certificates: {}, traefik: await traefik };
+  const target = { address: Address, domains, settings };
+  const certificates = domains.length === 0 ? {} : await collectCertificateFacts(client, target, deadline);
+  return { ...ingress, hazard, certificates, traefik: await traefik };
+}
+
+async function collectCertificateFacts(
+  client: ApiClient,
+  { address, domains, settings }: ServedDomains,
+  deadline: Deadline,
+): Promise<DomainFacts['certificates']> {
   const log = deadline.attempt((options) => readLog(client, options));
-  const sources = deadline.attempt(async () => {
-    if (settings === undefined) return undefined;
-    const authority = authorityOf(settings.server);
-    return {
-      authority,
-      chosen: chooseCertificates(await listCertificates(client), domains, { authority, nowMs: Date.now() }),
-    };
-  });
+  const sources = deadline.attempt(async () => settings && readSources(client, domains, settings));
   const entries = await mapLimit(domains, AT_ONCE, async (domain): Promise<[string, CertificateFacts]> => {
-    const validity = await deadline.attempt(({ signal }) => askCertificate(Address, domain, signal));
-    const found = errorOfController(valueOf(await log) ?? [], domain);
-    const error = found && oneLine(found.slice(0, MAX_ERROR_LENGTH));
+    const validity = await deadline.attempt(({ signal }) => askCertificate(address, domain, signal));
+    const logged = errorOfController(valueOf(await log) ?? [], domain);
+    const error = logged && oneLine(logged.slice(0, MAX_ERROR_LENGTH));
     const isWaiting =
       valueOf(validity) === null &&
-      valueOf(await deadline.attempt(({ signal }) => isOrderWaiting(Address, domain, signal))) === true;
-    const { authority, chosen } = valueOf(await sources) ?? {};
-    const stored = chosen?.get(domain)?.authority ?? authority;
-    return [
-      domain,
-      { validity, error, isWaiting, source: stored === authority ? 'acme' : stored === '' ? 'own' : 'earlier' },
-    ];
+      valueOf(await deadline.attempt(({ signal }) => isOrderWaiting(address, domain, signal))) === true;
+    return [domain, { validity, error, isWaiting, source: valueOf(await sources)?.get(domain) ?? 'acme' }];
   });
-  return { ...ingress, hazard, certificates: Object.fromEntries(entries), traefik: await traefik };
+  return Object.fromEntries(entries);
+}
+
+/** The source of the stored certificate that the ingress would choose for each domain that has one. */
+async function readSources(
+  client: ApiClient,
+  domains: readonly string[],
+  { server }: IngressSettings,
+): Promise<ReadonlyMap<string, CertificateFacts['source']>> {
+  const authority = authorityOf(server);
+  const chosen = chooseCertificates(await listCertificates(client), domains, { authority, nowMs: Date.now() });
+  const sourceOf = (issuer: string): CertificateFacts['source'] => {
+    if (issuer === authority) return 'acme';
+    return issuer === '' ? 'own' : 'earlier';
+  };
+  return new Map(Array.from(chosen, ([domain, certificate]) => [domain, sourceOf(certificate.authority)]));
 }
 
 /** Makes the ingress order its certificates again. */
 export const REORDER_COMMAND = `steppe job restart -yes -namespace=${INGRESS} -task=${CONTROLLER_TASK} ${INGRESS}`;
 
-/** The last failure of its order, or one of all orders that none has followed. */
+/**
+ * The error of the domain's last failed order, or of a failure of all orders since which nothing has been ordered. The
+ * controller logs a time, a fixed message and JSON on each line.
+ */
 function errorOfController(lines: readonly string[], domain: string): string | undefined {
   const lastOrder = lines.findLastIndex((line) => /^\S{1,40} ordering certificates /.test(line));
   const line = lines.findLast(
@@ -115,7 +138,7 @@ function errorOfController(lines: readonly string[], domain: string): string | u
   return line && tryDecodeJson(FAILURE, line.slice(line.indexOf('{')))?.error;
 }
 
-/** The last lines of the controller. */
+/** The last lines of the controller's log. */
 async function readLog(client: ApiClient, options: { readonly signal: AbortSignal }): Promise<readonly string[]> {
   const query = {
     id: await readAllocationId(client, options),

@@ -15,55 +15,57 @@ import { provideController } from './provide-controller.js';
 import { runIngress } from './run-ingress.js';
 import {
   proxyMemoryOf,
-  readPlace,
   readStoredIngress,
+  readVolumes,
   requireOwnSettings,
-  type Place,
+  type IngressVolumes,
   type StoredIngress,
 } from './stored-ingress.js';
 import { ENCODES_ALL_REQUESTS, isOlder, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
 import { hasUnsafeImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
 
+/** About how many idle connections the proxy can keep open with each MiB of its memory. */
+const CONNECTIONS_PER_MIB = 6;
+
 /** The ingress as it is, and the node on which it will run. */
-interface Survey {
+interface IngressState {
   readonly stored: StoredIngress;
-  readonly place: Place;
+  readonly volumes: IngressVolumes;
   readonly earlier: IngressSettings | undefined;
   readonly node: Node;
   readonly isMove: boolean;
 }
 
-/** With the allocation that serves now. */
-type Situation = Survey & { readonly running: AllocationListStub | undefined };
+/** The same state, with the allocation that serves now. */
+type RunningState = IngressState & { readonly running: AllocationListStub | undefined };
 
 /** Starts, changes or moves the ingress, and lets it serve the namespace. */
 export async function enableIngress(session: IngressSession, request: IngressRequest): Promise<void> {
   const { client, report, namespace, isDetached } = session;
   checkRequest(request);
-  const survey = await surveyIngress(session, request);
-  const { stored, place, node } = survey;
-  const wanted = settingsFor(request, namespace, survey);
+  const state = await readIngressState(session, request);
+  const { stored, volumes, node } = state;
+  const wanted = settingsFor(request, namespace, state);
 
   await ensureNamespace(client, INGRESS, 'The proxy of `steppe ingress`');
   await awaitStopped(session, node.ID);
-  const situation = { ...survey, running: stored.job && (await findRunning(client)) };
-  const controller = await provideController(session, situation);
-  const settings = { ...(await chooseTraefik(session, situation, { ...wanted, controller }, request)), controller };
+  const current = { ...state, running: stored.job && (await findRunning(client)) };
+  const controller = await provideController(session, current);
+  const settings = { ...(await chooseTraefik(session, current, { ...wanted, controller }, request)), controller };
   if (settings.requestLog === true) requireRequestLog(session, settings);
-  if (settings.server === '' && /[@.]example\.(?:com|net|org)$/i.test(request.settings.email ?? '')) {
-    const message =
-      'Let’s Encrypt refuses an -email at a domain for examples; pass your own address, or -email= for none';
-    report({ type: 'warning', message });
-  }
-  const placement = await makeRoom(session, situation, settings);
+  if (settings.server === '') warnOfExampleEmail(session, request.settings.email ?? '');
+  const placement = await preparePlacement(session, current, settings);
 
   if (!(await runIngress(session, stored.job, settings, placement))) return;
   report({ type: 'enabled', namespaces: settings.namespaces, node });
   if (placement.hasCanary) await removeCanary(client, settings, placement);
-  if (!isDetached) await deleteSpareVolumes(session, place, placement.volume);
+  if (!isDetached) await deleteSpareVolumes(session, volumes, placement.volume);
 }
 
-/** Replaces what is unsafe in a running ingress. A safe one stays, however old, because a change interrupts requests. */
+/**
+ * Replaces the controller or the image of a running ingress if it is unsafe. A safe ingress stays, however old it is,
+ * because a change interrupts requests.
+ */
 export async function renewIngress(session: IngressSession): Promise<void> {
   const {
     job,
@@ -78,21 +80,21 @@ export async function renewIngress(session: IngressSession): Promise<void> {
   );
 }
 
-async function surveyIngress(session: IngressSession, request: IngressRequest): Promise<Survey> {
+async function readIngressState(session: IngressSession, request: IngressRequest): Promise<IngressState> {
   const { client, namespace } = session;
   const stored = await readStoredIngress(session);
   if (!(await hasNamespace(client, namespace))) throw appError('APP_REFUSED', `There is no namespace "${namespace}".`);
-  const place = await readPlace(client, stored.job);
-  const earlier = requireOwnSettings(stored.job, place.volume?.Name);
-  const node = await chooseNode(client, request, place.volume?.NodeID);
+  const volumes = await readVolumes(client, stored.job);
+  const earlier = requireOwnSettings(stored.job, volumes.volume?.Name);
+  const node = await chooseNode(client, request, volumes.volume?.NodeID);
   requireSandbox(node);
-  return { stored, place, earlier, node, isMove: stored.job !== undefined && place.volume?.NodeID !== node.ID };
+  return { stored, volumes, earlier, node, isMove: stored.job !== undefined && volumes.volume?.NodeID !== node.ID };
 }
 
-/** Tries a Traefik that would replace a running one or is asked to log requests, and records its version. */
+/** Runs Traefik once if it would replace a running one, or if it is asked to log requests, and records its version. */
 async function chooseTraefik(
   session: IngressSession,
-  { node, earlier, running, isMove }: Situation,
+  { node, earlier, running, isMove }: RunningState,
   wanted: IngressSettings,
   { updatesTraefik, settings: { requestLog } }: IngressRequest,
 ): Promise<IngressSettings> {
@@ -102,6 +104,13 @@ async function chooseTraefik(
   if (session.isDetached || !(isReplacement || requestLog === true)) return settings;
   const output = await tryProgram(session, settings, { nodeId: node.ID, pullsAgain: false });
   return { ...settings, version: output === undefined ? settings.version : versionIn(output) };
+}
+
+function warnOfExampleEmail({ report }: Session, email: string): void {
+  if (!/[@.]example\.(?:com|net|org)$/i.test(email)) return;
+  const message =
+    'Let’s Encrypt refuses an -email at a domain for examples; pass your own address, or -email= for none';
+  report({ type: 'warning', message });
 }
 
 /** @throws APP_REFUSED if the ingress cannot log requests */
@@ -115,28 +124,28 @@ function requireRequestLog({ report }: Session, settings: IngressSettings): void
 }
 
 /** Gives the ingress a volume on its node, and the memory that fits there. */
-async function makeRoom(
+async function preparePlacement(
   { client, report, isDetached }: IngressSession,
-  { stored, place, earlier, node, running, isMove }: Situation,
+  { stored, volumes, earlier, node, running, isMove }: RunningState,
   settings: NewSettings,
 ): Promise<IngressPlacement> {
-  // Unless the user has chosen, it keeps what it has, because a change would restart it.
+  // Unless the operator has chosen the memory, the proxy keeps what it has, because a change would restart it.
   const keepsMemory = earlier?.controller !== undefined && running?.NodeID === node.ID;
   const wanted = {
     nodeId: node.ID,
-    volume: await ensureVolume(client, place, node),
+    volume: await ensureVolume(client, volumes, node),
     memory: settings.memory ?? (keepsMemory ? proxyMemoryOf(stored.job) : defaultMemory(node)),
     autoRevert: !isMove || running !== undefined,
     hasCanary: running !== undefined && running.NodeID !== node.ID && !isDetached,
   };
   if (settings.memory !== undefined) return wanted;
   const { memory } = await fitMemory(client, settings, wanted);
-  const message = `for lack of room, the proxy has ${memory} MiB, for about ${6 * memory} open connections; -memory changes that`;
+  const message = `for lack of room, the proxy has ${memory} MiB, for about ${CONNECTIONS_PER_MIB * memory} open connections; -memory changes that`;
   if (memory < DEFAULT_MEMORY) report({ type: 'warning', message });
   return { ...wanted, memory };
 }
 
-/** A later change can be rolled back only to a version without a canary. */
+/** Writes the job again without its canary. A rollback to a version with a canary would find the ports taken. */
 async function removeCanary(client: ApiClient, settings: NewSettings, placement: IngressPlacement): Promise<void> {
   const { JobModifyIndex } = await client.get('/v1/job/{id}', INGRESS_JOB);
   await registerJob(

@@ -1,4 +1,4 @@
-// Changes whom the ingress serves, and leaves the rest as it is.
+// Changes which namespaces and domains the ingress serves, and leaves its other settings as they are.
 import type { Job } from '@steppe/api';
 import { goQuote } from '@steppe/values';
 import { INGRESS, ingressSettingsOf, type IngressSettings } from '#ingress-job';
@@ -7,21 +7,26 @@ import { findRunning, requireSandbox } from './ingress-node.js';
 import type { IngressSession } from './ingress-session.js';
 import { provideController } from './provide-controller.js';
 import { runIngress, stopIngress } from './run-ingress.js';
-import { proxyMemoryOf, readPlace, readStoredIngress, requireOwnSettings } from './stored-ingress.js';
+import { proxyMemoryOf, readStoredIngress, readVolumes, requireOwnSettings } from './stored-ingress.js';
 
 const DOMAIN = /^[a-z\d-]{1,63}(?:\.[a-z\d-]{1,63}){1,20}$/;
 
-/** Withdraws the namespace, and stops the ingress after the last one. */
+type Grant = NonNullable<IngressSettings['grants']>[number];
+
+/** Removes the session's namespace from the ingress, and stops the ingress if that was the last one. */
 export async function disableIngress(session: IngressSession): Promise<void> {
   const { job, others, isEnabled } = await readStoredIngress(session);
   if (!isEnabled) throw appError('APP_REFUSED', `No ingress serves the namespace "${session.namespace}".`);
   await (others.length > 0 ? changeAccess(session, job, { namespaces: [...others] }) : stopIngress(session, job));
 }
 
-export const listGrants = async (session: IngressSession): Promise<NonNullable<IngressSettings['grants']>> =>
+export const listGrants = async (session: IngressSession): Promise<readonly Grant[]> =>
   ingressSettingsOf((await readStoredIngress(session)).job)?.grants ?? [];
 
-/** Lets the namespace serve a domain of another, or withdraws that. @param options - `app` is the next owner, or empty */
+/**
+ * Lets the session's namespace serve a domain that another namespace owns, or withdraws that permission.
+ * @param options - `app` names the app that may take the domain over, or is empty
+ */
 export async function allowDomain(
   session: IngressSession,
   given: string,
@@ -38,10 +43,11 @@ export async function allowDomain(
       'APP_REFUSED',
       `No ingress serves the namespace "${namespace}". Run \`steppe ingress enable -namespace=${namespace}\` first.`,
     );
-  // A domain goes to one app.
-  const kept = before.filter(
-    (each) => each.domain !== domain || (each.namespace !== namespace && (remove || app === '' || each.app === '')),
-  );
+  // Only one app can own a domain, so a grant to an app replaces the grants to apps of other namespaces.
+  const isForApp = !remove && app !== '';
+  const isReplaced = (grant: Grant): boolean =>
+    grant.domain === domain && (grant.namespace === namespace || (isForApp && grant.app !== ''));
+  const kept = before.filter((grant) => !isReplaced(grant));
   if (remove && kept.length === before.length)
     throw appError('APP_REFUSED', `The namespace "${namespace}" has no permission for ${domain}.`);
   const grants = remove ? kept : [...kept, { domain, namespace, app }];
@@ -54,7 +60,7 @@ async function changeAccess(
   job: Job | undefined,
   changes: Pick<IngressSettings, 'namespaces' | 'grants'>,
 ): Promise<void> {
-  const { volume } = await readPlace(session.client, job);
+  const { volume } = await readVolumes(session.client, job);
   const settings = requireOwnSettings(job, volume?.Name);
   if (settings === undefined || volume === undefined)
     throw appError('APP_REFUSED', 'The ingress has no volume. Run `steppe ingress enable` first.');

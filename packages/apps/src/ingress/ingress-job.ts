@@ -1,3 +1,4 @@
+// Builds the job of the ingress, its ACL policy, and the job that tries a Traefik before it is used.
 import type { JobInput, TaskGroupInput, TaskInput } from '@steppe/api';
 import { PRIVATE_PORTS_META } from '@steppe/domain/internal';
 import { INGRESS_META } from '#ingress';
@@ -24,10 +25,17 @@ export const PROXY_TASK = 'traefik';
 export const CONTROLLER_TASK = 'controller';
 const TRIAL_JOB = `${INGRESS}-trial`;
 
+/** The ingress outranks ordinary jobs, whose priority is 50. */
+const PRIORITY = 80;
+const PROXY_CPU_MHZ = 200;
+const PROGRAM_MEMORY_MB = { run: 320, wait: 96 };
+/** The fraction of the proxy's memory that Go's heap may take. */
+const HEAP_FRACTION = 0.85;
+
 const MOUNTS = [{ Volume: CERTIFICATES, Destination: VOLUME_DIRECTORY }];
 const seconds = (count: number): number => nanoseconds(count * 1_000);
-/** The proxy serves without the other tasks, so their failures must not end it. */
-const RESTART_FOR_EVER = { Mode: 'delay', Attempts: 5, Interval: seconds(30), Delay: seconds(1) } as const;
+/** The proxy keeps serving without the controller, so failures of the controller must never fail the allocation. */
+const RESTART_FOREVER = { Mode: 'delay', Attempts: 5, Interval: seconds(30), Delay: seconds(1) } as const;
 
 const STYLE: SourceStyle = {
   comments: {
@@ -39,7 +47,10 @@ const STYLE: SourceStyle = {
   objects: [],
 };
 
-/** Reading services needs `read-job`. The controller also reads the addresses of nodes, and stores certificates. */
+/**
+ * The ACL policy of the controller. It needs `read-job` to read services, reads the addresses of nodes, and stores
+ * certificates.
+ */
 export function policyText(namespaces: readonly string[]): string {
   const variables = block(
     'variables',
@@ -59,16 +70,16 @@ export function policyText(namespaces: readonly string[]): string {
 export interface IngressPlacement {
   readonly nodeId: string;
   readonly volume: string;
-  /** That of the proxy, in MiB. */
+  /** The memory of the proxy, in MiB. */
   readonly memory: number;
   readonly autoRevert: boolean;
-  /** Whether it starts before the old one stops, which needs another node. */
+  /** Whether the new allocation starts before the old one stops, which is possible only on another node. */
   readonly hasCanary: boolean;
 }
 
 export const ingressJob = (settings: NewSettings, placement: IngressPlacement): JobContent =>
   contentOf(INGRESS, placement.nodeId, proxyGroup(settings, placement), {
-    Priority: 80,
+    Priority: PRIORITY,
     NodePool: 'all',
     Meta: { [INGRESS_META]: JSON.stringify(settings) },
   });
@@ -127,11 +138,11 @@ function proxyGroup(
 function tasksOf(settings: NewSettings, memory: number): readonly TaskInput[] {
   const { controller, ca, email, server, requestLog } = settings;
   return [
-    { Name: PROXY_TASK, ...traefikFields(settings, proxyArguments(settings, memory), 200, memory) },
+    proxyTask(settings, memory),
     {
       Name: CONTROLLER_TASK,
-      ...programFields(controller, 'run', 320),
-      RestartPolicy: RESTART_FOR_EVER,
+      ...programFields(controller, 'run'),
+      RestartPolicy: RESTART_FOREVER,
       Identity: { Env: true },
       Env: {
         ACME_SERVER: server,
@@ -140,40 +151,37 @@ function tasksOf(settings: NewSettings, memory: number): readonly TaskInput[] {
       },
       Templates: ca === '' ? null : [{ DestPath: ACME_CA_FILE, EmbeddedTmpl: ca }],
     },
-    { Name: 'wait', ...programFields(controller, 'wait', 96) },
+    { Name: 'wait', ...programFields(controller, 'wait') },
   ];
 }
 
 const traefikConfig = (
   { driver, source }: IngressSettings,
   args: readonly string[],
-  ofImage = {},
+  imageOptions = {},
 ): Record<string, unknown> =>
-  driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args, ...ofImage };
+  driver === 'exec' ? { command: source, args } : { image: source, network_mode: 'host', args, ...imageOptions };
 
-const traefikFields = (
-  settings: IngressSettings,
-  args: readonly string[],
-  CPU: number,
-  MemoryMB: number,
-): TaskInput => ({
+const proxyTask = (settings: IngressSettings, MemoryMB: number): TaskInput => ({
+  Name: PROXY_TASK,
   Driver: settings.driver,
   // Traefik gives open requests 10 seconds.
   KillTimeout: seconds(15),
-  Config: traefikConfig(settings, args),
-  // Without a limit, Go lets its heap grow to twice what is in use. A changed variable replaces the allocation.
+  Config: traefikConfig(settings, proxyArguments(settings, MemoryMB)),
+  // Without a limit, Go lets its heap grow to twice what is in use.
   Env: {
-    GOMEMLIMIT: `${Math.floor(MemoryMB * 0.85)}MiB`,
+    GOMEMLIMIT: `${Math.floor(MemoryMB * HEAP_FRACTION)}MiB`,
+    // A changed variable replaces the allocation, which then starts the updated Traefik.
     ...(settings.updates !== undefined && { STEPPE_UPDATES: `${settings.updates}` }),
     ...(settings.requestLog === true && requestLogVariables(exportQueueOf(MemoryMB))),
   },
   VolumeMounts: MOUNTS,
-  Resources: { CPU, MemoryMB },
+  Resources: { CPU: PROXY_CPU_MHZ, MemoryMB },
 });
 
-const programFields = (program: ShippedProgram, role: 'run' | 'wait', MemoryMB: number): TaskInput => ({
+const programFields = (program: ShippedProgram, role: 'run' | 'wait'): TaskInput => ({
   ...programTask(program, { args: [role], heartbeat: '1m' }),
   VolumeMounts: MOUNTS,
-  Resources: { CPU: 100, MemoryMB },
+  Resources: { CPU: 100, MemoryMB: PROGRAM_MEMORY_MB[role] },
   Lifecycle: { Hook: 'prestart', Sidecar: role === 'run' },
 });

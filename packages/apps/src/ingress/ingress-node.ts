@@ -1,4 +1,4 @@
-// The node of the ingress, and the room that it has there.
+// Chooses the node of the ingress, and the memory that it gets there.
 import type { AllocationListStub, ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
@@ -19,25 +19,17 @@ const MAX_MEMORY_FRACTION = 0.4;
 const isUsable = ({ Status, SchedulingEligibility }: Pick<Node, 'Status' | 'SchedulingEligibility'>): boolean =>
   Status === 'ready' && SchedulingEligibility === 'eligible';
 
-/** The ingress never moves by itself, because the domains lead to its node. */
+/**
+ * Chooses the requested node, or else the current one, or else the oldest usable one, preferably in the default pool.
+ * The ingress never moves by itself, because DNS records point at its node.
+ * @throws APP_REFUSED if that node cannot run the ingress
+ */
 export async function chooseNode(
   client: ApiClient,
-  { node: given, findNode }: IngressRequest,
+  request: IngressRequest,
   current: string | undefined,
 ): Promise<Node> {
-  const nodes = await client.get('/v1/nodes', {});
-  const [named, namesake] = nodes.filter((node) => node.Name === given && isUsable(node));
-  const [oldest] = nodes
-    .filter(isUsable)
-    .toSorted(
-      (a, b) => Number(b.NodePool === 'default') - Number(a.NodePool === 'default') || a.CreateIndex - b.CreateIndex,
-    );
-  const id =
-    given === undefined
-      ? (current ?? oldest?.ID)
-      : named !== undefined && namesake === undefined
-        ? named.ID
-        : await findNode(given);
+  const id = await chooseNodeId(client, request, current);
   if (id === undefined)
     throw appError('APP_REFUSED', 'The region has no node that is ready and eligible; see `steppe node status`.');
   const node = await unlessMissing(client.get('/v1/node/{id}', { id }));
@@ -49,7 +41,27 @@ export async function chooseNode(
   );
 }
 
-/** Traefik alone would let any job take a domain. @param alternative - a further remedy */
+async function chooseNodeId(
+  client: ApiClient,
+  { node: given, findNode }: IngressRequest,
+  current: string | undefined,
+): Promise<string | undefined> {
+  const usable = (await client.get('/v1/nodes', {})).filter(isUsable);
+  if (given !== undefined) {
+    const [named, namesake] = usable.filter(({ Name }) => Name === given);
+    return named !== undefined && namesake === undefined ? named.ID : findNode(given);
+  }
+  const [preferred] = usable.toSorted(
+    (a, b) => Number(b.NodePool === 'default') - Number(a.NodePool === 'default') || a.CreateIndex - b.CreateIndex,
+  );
+  return current ?? preferred?.ID;
+}
+
+/**
+ * The controller needs the sandbox, and without the controller any job could take a domain.
+ * @param alternative - a further remedy, which is appended to the message
+ * @throws APP_REFUSED if the node has no sandbox
+ */
 export function requireSandbox(node: Node, alternative = ''): void {
   if (hasSandbox(node)) return;
   throw appError(
@@ -61,13 +73,14 @@ export function requireSandbox(node: Node, alternative = ''): void {
 const listAllocations = async (client: ApiClient): Promise<readonly AllocationListStub[]> =>
   (await unlessMissing(client.get('/v1/job/{id}/allocations', INGRESS_JOB))) ?? [];
 
+/** The allocation of the ingress that serves now. A canary does not count. */
 export const findRunning = async (client: ApiClient): Promise<AllocationListStub | undefined> =>
   (await listAllocations(client)).find(
     ({ ClientStatus, DesiredStatus, DeploymentStatus }) =>
       ClientStatus === 'running' && DesiredStatus === 'run' && DeploymentStatus?.Canary !== true,
   );
 
-/** An allocation that is stopping still has the ports and the memory. */
+/** Waits for the allocations that are stopping on a node, because they still hold the ports and the memory. */
 export async function awaitStopped(session: IngressSession, nodeId: string): Promise<void> {
   const { client, report } = session;
   const isFree = (all: readonly AllocationListStub[]): boolean =>
@@ -80,7 +93,7 @@ export async function awaitStopped(session: IngressSession, nodeId: string): Pro
 export const defaultMemory = ({ NodeResources }: Node): number =>
   Math.min(DEFAULT_MEMORY, Math.floor((NodeResources?.Memory?.MemoryMB ?? Infinity) * MAX_MEMORY_FRACTION));
 
-/** Halves the memory while the node lacks it. */
+/** Halves the proxy's memory until the job fits on its node without preempting anything, or the minimum is reached. */
 export async function fitMemory(
   client: ApiClient,
   settings: NewSettings,

@@ -20,24 +20,30 @@ const QUOTA_FLAGS = [
   ['max-orders', 'orders'],
 ] as const;
 
-/** What it leaves out stays as it is. */
+/** The requested changes. Every setting that a request leaves out stays as it is. */
 export interface IngressRequest {
   readonly settings: Pick<
     IngressSettings,
     'readTimeout' | 'responseTimeout' | 'trustedProxies' | 'memory' | 'requestLog'
   > &
     Readonly<Partial<Record<'email' | 'server', string | undefined>>>;
-  /** Those of the namespace. */
+  /** The quota and the trust of the session's namespace. */
   readonly policy: Omit<PolicyOverrides[number], 'namespace'>;
-  /** That of the ACME server; one without a name removes it. */
+  /** The CA of the ACME server. A file with an empty name removes it. */
   readonly ca?: PemFile | undefined;
   readonly image?: string | undefined;
   readonly program?: string | undefined;
   readonly updatesTraefik: boolean;
-  /** A name, an ID or a prefix. */
+  /** The name, the ID or an ID prefix of the node. */
   readonly node?: string | undefined;
-  /** Finds the ID of that node, unless it is the only usable one of its name. */
+  /** Resolves `node` to an ID. It is not called if exactly one usable node has that name. */
   readonly findNode: (given: string) => Promise<string>;
+}
+
+interface CurrentIngress {
+  readonly stored: StoredIngress;
+  readonly earlier: IngressSettings | undefined;
+  readonly node: Node;
 }
 
 const invalid = (message: string): Error => appError('APP_SETTING_INVALID', message);
@@ -69,18 +75,17 @@ function isRange(text: string): boolean {
   return isIP(address) !== 0 && Number(bits) <= (isIP(address) === 4 ? 32 : 128);
 }
 
-/** The earlier settings with the changes of a request, and with the namespace. The order of the keys is stored. */
+/**
+ * Applies a request to the earlier settings, and adds the namespace. The result is stored as JSON, so another order of
+ * its keys would make a new version of the job.
+ */
 export function settingsFor(
   request: IngressRequest,
   namespace: string,
-  {
-    stored,
-    earlier,
-    node,
-  }: { readonly stored: StoredIngress; readonly earlier: IngressSettings | undefined; readonly node: Node },
+  { stored, earlier, node }: CurrentIngress,
 ): IngressSettings {
   const { others, isEnabled } = stored;
-  // A namespace that has left the ingress takes its share and its trust along.
+  // A namespace that has left the ingress loses its quota and its trust.
   const kept = earlier?.terms?.filter((each) =>
     each.namespace === namespace ? isEnabled : others.includes(each.namespace),
   );
@@ -101,16 +106,18 @@ export function settingsFor(
 const withoutUndefined = (values: object): object =>
   Object.fromEntries(Object.entries(values).filter(([, value]) => value !== undefined));
 
-/** How a node runs Traefik. @throws APP_REFUSED if it cannot */
+/**
+ * Chooses between Traefik's image and a program on the node.
+ * @throws APP_REFUSED if an image is wanted and the node runs no containers
+ */
 function programOf(
   { image, program }: IngressRequest,
   earlier: IngressSettings | undefined,
   node: Node,
 ): Pick<IngressSettings, 'driver' | 'source' | 'isDefaultImage' | 'version'> {
   const engine = ['docker', 'podman'].find((each) => node.Drivers?.[each]?.Healthy === true);
-  const isImage =
-    image !== undefined ||
-    (program === undefined && (earlier === undefined ? engine !== undefined : earlier.driver !== 'exec'));
+  const prefersImage = earlier === undefined ? engine !== undefined : earlier.driver !== 'exec';
+  const isImage = image !== undefined || (program === undefined && prefersImage);
   const driver = isImage ? engine : 'exec';
   if (driver === undefined)
     throw appError(
@@ -124,7 +131,10 @@ function programOf(
   return { driver, source, isDefaultImage, version: source === earlier?.source ? earlier.version : undefined };
 }
 
-/** The settings stay as they are if nothing changes. */
+/**
+ * Merges changes into the overrides of a namespace. Without changes it returns the list as it is, so the job stays the
+ * same.
+ */
 function withOverrides(
   all: PolicyOverrides | undefined,
   namespace: string,

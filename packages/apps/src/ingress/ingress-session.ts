@@ -10,10 +10,10 @@ type IngressEvent =
 /** What the steps of a change of the ingress share. Its client sends requests to the namespace of the ingress. */
 export interface IngressSession extends Session {
   readonly report: (event: IngressEvent) => void;
-  /** The one that the change is about. */
+  /** The namespace that the change enables, disables or configures. */
   readonly namespace: string;
   /** Whether `follow` returns at once. Steps that would have to wait for the rollout are left out then. */
   readonly isDetached: boolean;
-  /** Follows the evaluation of a change, and any deployment. @returns whether it has succeeded */
+  /** Follows the evaluation of a change and any deployment, and resolves with whether the change has succeeded. */
   readonly follow: (evaluationId: string, change: 'run' | 'stop') => Promise<boolean>;
 }

@@ -1,4 +1,4 @@
-// The volume in which the ingress has its keys.
+// Manages the host volume in which the ingress keeps its keys and its copies of certificates.
 import type { ApiClient, Node } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { SystemClock } from '@steppe/runtime';
@@ -24,28 +24,33 @@ import { execIn, messagesTo } from '#workstation';
 import type { Session } from '../events.js';
 import { createVolume } from '../volumes/app-volumes.js';
 import { PROXY_TASK } from './ingress-job.js';
-import type { Place } from './stored-ingress.js';
+import type { IngressVolumes } from './stored-ingress.js';
 
 const MAX_STORAGE_BYTES = 64 * 2 ** 20;
 
-/** @returns the name of its volume on a node */
-export async function ensureVolume(client: ApiClient, { volume, all }: Place, node: Node): Promise<string> {
+/** Returns the name of the ingress's volume on a node, and creates the volume if there is none. */
+export async function ensureVolume(client: ApiClient, { volume, all }: IngressVolumes, node: Node): Promise<string> {
   const known = [volume, ...all].find((each) => each?.NodeID === node.ID);
   if (known !== undefined) return known.Name;
-  // All namespaces share the names of a node's volumes, and each node with a volume of its name keeps room for the ingress.
+  // The plain name is used only once. All namespaces share the names of a node's volumes, and every node that has a
+  // volume of this name would reserve room for the ingress.
   const isFree = all.length === 0 && node.HostVolumes?.[CERTIFICATES] === undefined;
   const name = isFree ? CERTIFICATES : `${CERTIFICATES}-${randomUUID().slice(0, 8)}`;
   await createVolume(client, { name, constraints: [], nodeId: node.ID });
   return name;
 }
 
-/** They have copies of the keys. */
-export async function deleteSpareVolumes({ client, report }: Session, { all }: Place, kept: string): Promise<void> {
+/** Deletes the volumes that a move has left behind, because they hold copies of private keys. A failure only warns. */
+export async function deleteSpareVolumes(
+  { client, report }: Session,
+  { all }: IngressVolumes,
+  kept: string,
+): Promise<void> {
   const warn = messagesTo(report, 'warning');
   for (const { ID: id, NodeID } of all.filter(({ Name }) => Name !== kept)) {
     const force = (await unlessMissing(client.get('/v1/node/{id}', { id: NodeID })))?.Status !== 'ready';
     try {
-      // The old allocation is still stopping.
+      // The deletion fails until the old allocation has stopped.
       await retry(
         { clock: new SystemClock(), backoff: { baseMs: 1_000, maxMs: 1_000 }, maxAttempts: force ? 1 : 40 },
         () => unlessMissing(client.delete('/v1/volume/host/{id}', { id, force })),
@@ -60,8 +65,9 @@ export async function deleteSpareVolumes({ client, report }: Session, { all }: P
 }
 
 /**
- * Stores what the Traefik that has ordered so far keeps in its file. The controller reads the same file, but not on another
- * node, nor if a container has written it as root.
+ * Copies the ACME account and the certificates from the file of an earlier Traefik into variables. The controller reads
+ * that file itself, but cannot do so from another node, or if a container has written it as root.
+ * @param id - the allocation that has the file
  */
 export async function takeOverStorage(
   { client, report }: Session,
@@ -79,7 +85,11 @@ export async function takeOverStorage(
     if (controller === undefined)
       for (const each of parseAcmeStorage(text, server) ?? []) await storeCertificate(client, each);
   } catch (error) {
-    const message = `the ingress may have to ${controller === undefined ? 'order its certificates again, because they' : 'register another ACME account, because the present one'} could not be copied: ${oneLine(errorMessage(error))}`;
+    const loss =
+      controller === undefined
+        ? 'order its certificates again, because they'
+        : 'register another ACME account, because the present one';
+    const message = `the ingress may have to ${loss} could not be copied: ${oneLine(errorMessage(error))}`;
     report({ type: 'warning', message });
   }
 }

@@ -1,4 +1,4 @@
-// The certificates that users bring themselves.
+// Adds and removes the certificates that users provide themselves.
 import type { ApiClient } from '@steppe/api';
 import { certificatesIn } from '@steppe/certificates/internal';
 import { goQuote } from '@steppe/values';
@@ -13,7 +13,11 @@ export interface PemFile {
   readonly text: string;
 }
 
-/** @param files - a certificate, its chain and its key, in any order */
+/**
+ * Validates and stores a certificate.
+ * @param files - a certificate, its chain and its key, in any order
+ * @throws APP_REFUSED if Traefik or browsers would not accept it, or if the ingress has no controller
+ */
 export async function addCertificate(client: ApiClient, files: readonly PemFile[]): Promise<Certificate> {
   const lines = files.flatMap(({ text }) => text.split(/[\r\n]+/)).map((line) => line.trim());
   const certificate = requireCertificate(lines.filter(Boolean).join('\n'), files.map(({ name }) => name).join(' and '));
@@ -23,7 +27,10 @@ export async function addCertificate(client: ApiClient, files: readonly PemFile[
   return certificate;
 }
 
-/** Removes the one for exactly this name, or else all that have it. Yields the names of each once it is gone. */
+/**
+ * Removes the certificate that has only this name, or else all that have it among others. It yields the names of each
+ * certificate once that is gone.
+ */
 export async function* removeCertificates(client: ApiClient, name: string): AsyncGenerator<readonly string[]> {
   const found = (await listCertificates(client, OWN_PREFIX)).filter(({ names }) => names.includes(name.toLowerCase()));
   if (found.length === 0)
@@ -38,7 +45,7 @@ export async function* removeCertificates(client: ApiClient, name: string): Asyn
   }
 }
 
-/** The certificate of the key must come first in the chain. */
+/** Validates the PEM text of the files, and puts the certificate that belongs to the key first in the chain. */
 function requireCertificate(pem: string, files: string): Certificate {
   const all = certificatesIn(pem);
   if (all.length === 0) throw appError('APP_REFUSED', `There is no certificate in PEM format in ${files}.`);

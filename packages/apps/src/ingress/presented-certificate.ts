@@ -1,3 +1,4 @@
+// Asks the running ingress about the certificate of a domain, from the outside as a visitor would.
 import { SystemClock } from '@steppe/runtime';
 import { clientTls, httpRequest } from '@steppe/runtime/http/internal';
 import { abortable, sharedLookup, withDeadline } from '@steppe/runtime/internal';
@@ -6,19 +7,22 @@ import { connect } from 'node:tls';
 import { ORDER_STATE_PATH, ORDER_WAITS, validityOf, type Validity } from '#ingress-job';
 
 const TIMEOUT_MS = 2_000;
-/** Renewal begins when a third of the time is left. */
-const OVERDUE = { share: 1 / 4, ms: 25 * 86_400_000 };
+/** A renewal is overdue when less than both of these is left. It normally begins with a third of the lifetime left. */
+const OVERDUE = { fraction: 1 / 4, ms: 25 * 86_400_000 };
 
 const dayOf = (ms: number): string => new Date(ms).toISOString().slice(0, 10);
 
-/** The certificate that the ingress presents for a domain; `null` if it has none. From outside, only the domain leads there. */
+/**
+ * The validity of the certificate that the ingress presents for a domain; `null` if it has none. The ingress's address
+ * may be private, so the domain itself is tried next.
+ */
 export const askCertificate = (address: string, domain: string, signal?: AbortSignal): Promise<Validity | null> =>
   askHost(address, domain, signal).catch(() => askHost(domain, domain, signal));
 
 function askHost(host: string, domain: string, outer: AbortSignal | undefined): Promise<Validity | null> {
   const reason = (): Error => new Error(`port 443 of ${host} does not answer`);
   return withDeadline({ clock: new SystemClock(), timeoutMs: TIMEOUT_MS, signals: [outer], reason }, async (signal) => {
-    // The question is which certificate it has, and not whether this machine trusts its CA.
+    // The certificate is not verified, because it does not matter here whether this machine trusts its CA.
     const socket = connect({
       host,
       port: 443,
@@ -37,7 +41,7 @@ function askHost(host: string, domain: string, outer: AbortSignal | undefined): 
 
 export const ORDER_IS_WAITING = 'its order waits, because its namespace has had its part of the orders of this hour';
 
-/** Whether the ingress says that a share holds back the order for a domain. */
+/** Whether the ingress says that a quota holds back the order for a domain. */
 export function isOrderWaiting(address: string, domain: string, signal?: AbortSignal): Promise<boolean> {
   const ask = async (host: string): Promise<boolean> => {
     const { body } = await httpRequest(
@@ -51,11 +55,11 @@ export function isOrderWaiting(address: string, domain: string, signal?: AbortSi
     .catch(() => false);
 }
 
-/** What is wrong with it, as the end of a sentence about its domain. */
+/** What is wrong with a certificate, as the end of a sentence that begins with its domain. */
 export function certificateProblem(validity: Validity | null, nowMs: number): string | undefined {
   if (validity === null) return 'has no certificate';
   const { fromMs, untilMs } = validity;
   if (untilMs <= nowMs) return `has a certificate that expired on ${dayOf(untilMs)}`;
-  const isOverdue = untilMs - nowMs < Math.min(OVERDUE.ms, OVERDUE.share * (untilMs - fromMs));
+  const isOverdue = untilMs - nowMs < Math.min(OVERDUE.ms, OVERDUE.fraction * (untilMs - fromMs));
   return isOverdue ? `has a certificate that expires on ${dayOf(untilMs)}, and whose renewal is overdue` : undefined;
 }

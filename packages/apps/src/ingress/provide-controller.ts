@@ -12,7 +12,10 @@ interface Predecessor {
   readonly isMove: boolean;
 }
 
-/** Uploads today's controller, and stores for it the account and certificates of a Traefik whose file it could not read. */
+/**
+ * Uploads the controller of this release. If that will be unable to read the file of the earlier Traefik, this also
+ * stores the account and the certificates from that file.
+ */
 export async function provideController(
   session: Session,
   { earlier, running, isMove }: Predecessor,
@@ -22,12 +25,13 @@ export async function provideController(
   try {
     files = listProgram(CONTROLLER, ['@steppe/ingress']);
   } catch (error) {
-    // A bundle without the program can still change an ingress that has a safe one.
+    // A bundle that lacks the controller's program can still change an ingress that has a safe controller.
     if (before?.isIssuer === true) return before;
     throw error;
   }
   const program = await sendProgram(session.client, files, 'controller');
-  if (earlier !== undefined && running !== undefined && (before === undefined || (isMove && before.isIssuer !== true)))
+  const cannotReadStorage = before === undefined || (isMove && before.isIssuer !== true);
+  if (cannotReadStorage && earlier !== undefined && running !== undefined)
     await takeOverStorage(session, running.ID, earlier);
   return { ...program, isIssuer: true };
 }

@@ -1,23 +1,26 @@
+// Describes the namespaces that exceed their quota of the ingress. The API and the messages call a quota a share.
 import type { IngressStatus } from '@steppe/api';
 import { describeExcess, type QuotaUsage } from '#ingress';
 
-type Share = NonNullable<IngressStatus['Shares']>[number];
+type QuotaStatus = NonNullable<IngressStatus['Shares']>[number];
+
+interface QuotaProblem {
+  /** Says by how much the namespace exceeds its quota, and how to raise that. */
+  readonly excess: string;
+  /** Names the instances and domains that the ingress leaves out, if there are any. */
+  readonly loss: string | undefined;
+}
 
 const MAX_NAMED = 10;
 
-const usageOf = ({ Routes, Bytes, Domains }: Share['Use']): QuotaUsage => ({
+const usageOf = ({ Routes, Bytes, Domains }: QuotaStatus['Use']): QuotaUsage => ({
   routes: Routes,
   bytes: Bytes,
   domains: Domains,
 });
 
-/** `undefined` unless the namespace exceeds its share. `loss` names what the ingress leaves out, if anything. */
-export function quotaProblem({
-  Namespace,
-  Use,
-  Limit,
-  LeftOut,
-}: Share): { readonly excess: string; readonly loss: string | undefined } | undefined {
+/** Describes the excess of a namespace; `undefined` if it is within its quota. */
+export function quotaProblem({ Namespace, Use, Limit, LeftOut }: QuotaStatus): QuotaProblem | undefined {
   const excess = describeExcess(Namespace, 'needs', usageOf(Use), usageOf(Limit));
   if (excess === undefined) return undefined;
   const named = LeftOut.slice(0, MAX_NAMED).map(({ Name, Instances, Domains }) => {
@@ -33,7 +36,7 @@ export function quotaProblem({
 const countOf = (count: number, noun: string): readonly string[] =>
   count === 0 ? [] : [`${count} ${noun}${count === 1 ? '' : 's'}`];
 
-/** Whether the share leaves out any domain of an app. The ingress presents no certificate for those. */
+/** Whether the quota leaves out any domain of an app. The ingress presents no certificate for such a domain. */
 export const leavesOutDomains = (
   { Shares = [] }: Pick<IngressStatus, 'Shares'>,
   namespace: string,
@@ -44,15 +47,15 @@ export const leavesOutDomains = (
       Namespace === namespace && LeftOut.some(({ Job, Domains }) => Job === app && Domains > 0),
   );
 
-/** For the owner of an app, whose own services are named first. */
+/** Warns the owner of an app that its namespace exceeds its quota. The app's own services are named first. */
 export function quotaWarnings(
   { Shares = [] }: Pick<IngressStatus, 'Shares'>,
   namespace: string,
   app: string,
 ): readonly string[] {
-  return Shares.filter(({ Namespace }) => Namespace === namespace).flatMap((share) => {
-    const LeftOut = share.LeftOut.toSorted((a, b) => Number(b.Job === app) - Number(a.Job === app));
-    const { excess, loss } = quotaProblem({ ...share, LeftOut }) ?? {};
+  return Shares.filter(({ Namespace }) => Namespace === namespace).flatMap((status) => {
+    const LeftOut = status.LeftOut.toSorted((a, b) => Number(b.Job === app) - Number(a.Job === app));
+    const { excess, loss } = quotaProblem({ ...status, LeftOut }) ?? {};
     return excess === undefined ? [] : `the ingress leaves out ${loss ?? 'what exceeds a share'}: the ${excess}`;
   });
 }

@@ -9,7 +9,7 @@ import { applyJobPolicy, unlessWithoutAcl } from '../built-in/built-in-job.js';
 import { ingressJob, policyText, type IngressPlacement } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 
-/** Writes the policy and the job of the ingress. @returns whether the change has succeeded */
+/** Writes the ACL policy and the job of the ingress, and resolves with whether the change has succeeded. */
 export async function runIngress(
   { client, follow }: IngressSession,
   earlier: Job | undefined,
@@ -24,13 +24,19 @@ export async function runIngress(
   return follow(EvalID, 'run');
 }
 
-/** Deletes the policy first, so that no permission outlasts a failure. The volume and the certificates stay. */
+/**
+ * Stops the ingress. Its ACL policy is deleted first, so that no permission outlasts a failure. The volume and the
+ * certificates stay.
+ */
 export async function stopIngress({ client, follow }: IngressSession, job: Job | undefined): Promise<void> {
   await unlessWithoutAcl(client.delete('/v1/acl/policy/{name}', { name: INGRESS }));
   if (job !== undefined) await follow((await client.delete('/v1/job/{id}', INGRESS_JOB)).EvalID, 'stop');
 }
 
-/** A rollback must not bring back a namespace, a grant or trust that was removed, nor a canary, for which the ports are taken. */
+/**
+ * Whether a failed change may be rolled back. A rollback must not bring back a namespace, a grant or trust that was
+ * removed. Nor may it bring back a canary, for which the ports would be taken.
+ */
 async function isSafeToRevert(
   client: ApiClient,
   { namespaces, grants = [], terms = [] }: NewSettings,

@@ -1,5 +1,6 @@
-// A token with rights in the namespace of the ingress can write its job and volumes. The commands run with a management
-// token, so they take over from there only what gives that writer nothing new.
+// Reads the stored ingress without trusting it. Any token with rights in the ingress's namespace can write its job and
+// volumes, while these commands run with a management token. They therefore adopt only what gives such a writer no new
+// rights.
 import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
 import { isRefusal, unlessMissing } from '@steppe/api/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
@@ -11,14 +12,15 @@ import type { IngressSession } from './ingress-session.js';
 
 const NAMESPACE_NAME = /^[a-zA-Z0-9-]{1,128}$/;
 const VOLUME_NAME = /^certificates(?:-[0-9a-f]{8})?$/;
+const FALLBACK_MEMORY_MB = 256;
 
 export interface StoredIngress {
   readonly job: Job | undefined;
-  /** Whether the job or the policy names the namespace of the session. */
+  /** Whether the job or the ACL policy names the session's namespace. */
   readonly isEnabled: boolean;
-  /** Whether both do. */
+  /** Whether both the job and the ACL policy name the session's namespace. */
   readonly isServed: boolean;
-  /** The other namespaces that it serves. */
+  /** The other namespaces that both the job and the ACL policy name. */
   readonly others: readonly string[];
 }
 
@@ -44,7 +46,10 @@ export async function readStoredIngress({ client, namespace, report }: IngressSe
   };
 }
 
-/** The patterns of the namespaces that the policy allows, which only a management token can write. Without ACLs, all. */
+/**
+ * The namespace patterns that the ingress's ACL policy allows. Only a management token can write that policy. Without
+ * ACLs, every namespace is allowed.
+ */
 async function readPolicy(client: ApiClient): Promise<readonly string[]> {
   try {
     const policy = await unlessMissing(client.get('/v1/acl/policy/{name}', { name: INGRESS }));
@@ -57,15 +62,15 @@ async function readPolicy(client: ApiClient): Promise<readonly string[]> {
   }
 }
 
-export interface Place {
-  /** The one that the job mounts, or the only one. */
+export interface IngressVolumes {
+  /** The volume that the job mounts, or else the only one that exists. */
   readonly volume: HostVolumeStub | undefined;
-  /** Also those that a move has left behind. */
+  /** All volumes of the ingress, including those that a move has left behind. */
   readonly all: readonly HostVolumeStub[];
 }
 
 /** @throws APP_REFUSED if it is not clear which volume the ingress has */
-export async function readPlace(client: ApiClient, job: Job | undefined): Promise<Place> {
+export async function readVolumes(client: ApiClient, job: Job | undefined): Promise<IngressVolumes> {
   const all = (await client.get('/v1/volumes', { type: 'host' })).filter(({ Name }) => VOLUME_NAME.test(Name));
   const mounted = all.filter(({ Name }) => mountedBy(job) === Name);
   const candidates = mounted.length > 0 ? mounted : all;
@@ -75,7 +80,7 @@ export async function readPlace(client: ApiClient, job: Job | undefined): Promis
       'APP_REFUSED',
       `The ingress has several volumes for its certificates: ${all.map(({ ID }) => ID).join(', ')}. Delete the spare ones with \`${remove} ID\`.`,
     );
-  // A registered volume can be any directory of the node.
+  // A volume that was registered instead of created can be any directory of the node, so it must not get the keys.
   const registered = all.find((each) => each.PluginID === '' && !mounted.includes(each));
   if (registered !== undefined)
     throw appError(
@@ -86,17 +91,16 @@ export async function readPlace(client: ApiClient, job: Job | undefined): Promis
 }
 
 /**
- * The settings choose the program that gets the keys, so whoever wrote them must have been allowed to mount these.
- * @param volume - `undefined` if it has gone with its node
- * @throws APP_REFUSED otherwise
+ * Returns the stored settings if they can be trusted. They choose the program that gets the keys, so their writer must
+ * have been allowed to mount the volume with those keys.
+ * @param volume - the name of that volume; `undefined` if it has gone with its node
+ * @throws APP_REFUSED if the job does not mount it
  */
 export function requireOwnSettings(job: Job | undefined, volume: string | undefined): IngressSettings | undefined {
   const settings = ingressSettingsOf(job);
-  if (
-    settings === undefined ||
-    (volume === undefined ? VOLUME_NAME.test(mountedBy(job) ?? '') : mountedBy(job) === volume)
-  )
-    return settings;
+  const mounted = mountedBy(job);
+  const mountsKeys = volume === undefined ? VOLUME_NAME.test(mounted ?? '') : mounted === volume;
+  if (settings === undefined || mountsKeys) return settings;
   throw appError(
     'APP_REFUSED',
     `The job ${INGRESS} does not mount the volume ${goQuote(volume ?? CERTIFICATES)}, so its settings are not trusted. Remove it with \`steppe job stop -purge -namespace=${INGRESS} ${INGRESS}\`, and run \`steppe ingress enable\` for each namespace.`,
@@ -109,4 +113,4 @@ function mountedBy(job: Job | undefined): string | undefined {
 }
 
 export const proxyMemoryOf = (job: Job | undefined): number =>
-  job?.TaskGroups?.[0]?.Tasks?.[0]?.Resources?.MemoryMB ?? 256;
+  job?.TaskGroups?.[0]?.Tasks?.[0]?.Resources?.MemoryMB ?? FALLBACK_MEMORY_MB;

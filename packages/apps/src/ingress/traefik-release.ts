@@ -1,6 +1,6 @@
 /**
- * The oldest release without known holes, for each line that has one, from the oldest line to the newest. Every release of
- * Steppe raises them. The default image and the guide have the first.
+ * The oldest release without known vulnerabilities in each minor version of Traefik, in ascending order. Every release
+ * of Steppe raises them. The default image and the guide use the first.
  */
 export const SAFE_TRAEFIK = ['3.7.23', '3.8.3'] as const;
 
@@ -9,10 +9,11 @@ export const DEFAULT_IMAGE = `docker.io/library/traefik:v${SAFE_TRAEFIK[0]}`;
 /** The oldest release that is known to leave out the attributes of its access log, whose raw bytes can fail an export. */
 export const ENCODES_ALL_REQUESTS = '3.7.21';
 
-/** The version in the output of `traefik version`; `undefined` if it has none, as that of a build from source. */
+/** The version in the output of `traefik version`; `undefined` if it names none, as a build from source does. */
 export const versionIn = (output: string): string | undefined =>
   /^Version: {1,20}v?(\d{1,4}\.\d{1,4}\.\d{1,4}(?:-[\w.]{1,20})?)$/m.exec(output)?.[1];
 
+/** Compares two versions of Traefik. A prerelease is older than its release. */
 export const isOlder = (version: string, other: string): boolean =>
   version.startsWith(`${other}-`) || version.localeCompare(other, 'en', { numeric: true }) < 0;
 

@@ -12,7 +12,7 @@ import { PROXY_TASK, trialJob } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
 
-/** The default of 0.4.0 and 0.5.0. */
+/** The default image of Steppe 0.4.0 and 0.5.0, which did not record whether an image was the default. */
 const EARLIER_IMAGE = 'docker.io/library/traefik:v3.7';
 const ASK_MS = 30_000;
 const MAX_VERSION_BYTES = 64 * 1_024;
@@ -23,7 +23,10 @@ interface Target {
   readonly runningId: string | undefined;
 }
 
-/** Tries the Traefik that the node would start now. @returns settings that restart the ingress, unless it runs that already */
+/**
+ * Tries the Traefik that the node would start now. The returned settings restart the ingress, unless it runs that
+ * Traefik already.
+ */
 export async function updateTraefik(
   session: IngressSession,
   settings: IngressSettings,
@@ -53,17 +56,17 @@ export async function updateTraefik(
   return { ...chosen, version, ...(!isSame && { updates: (settings.updates ?? 0) + 1 }) };
 }
 
-/** An image that the user has chosen stays, and so does one that is newer than the default of this release. */
+/** Moves to this release's default image. An image that the operator has chosen stays, and so does a newer one. */
 function raiseImage(settings: IngressSettings, version: string | undefined): IngressSettings {
   if (!followsDefault(settings) || (version !== undefined && isOlder(SAFE_TRAEFIK[0], version))) return settings;
   return { ...settings, source: DEFAULT_IMAGE, isDefaultImage: true };
 }
 
-/** What `ingress enable` has seen, or what the tag of the official image says. */
+/** The version that `ingress enable` last saw, or else the one in the tag of the official image. */
 export const recordedVersion = ({ version, source }: IngressSettings): string | undefined =>
   version ?? /^docker\.io\/library\/traefik:v(\d{1,4}\.\d{1,4}\.\d{1,4})$/.exec(source)?.[1];
 
-/** Whether the ingress runs an earlier default image that has known holes, or whose release is unknown. */
+/** Whether the ingress runs an earlier default image that has known vulnerabilities, or whose release is unknown. */
 export function hasUnsafeImage(settings: IngressSettings): boolean {
   const version = recordedVersion(settings);
   return followsDefault(settings) && (version === undefined || isOlder(version, SAFE_TRAEFIK[0]));
@@ -72,7 +75,7 @@ export function hasUnsafeImage(settings: IngressSettings): boolean {
 const followsDefault = ({ driver, source, isDefaultImage }: IngressSettings): boolean =>
   driver !== 'exec' && (isDefaultImage ?? source === EARLIER_IMAGE);
 
-/** How to get to a release. */
+/** Tells the operator how to update the ingress to a release of Traefik. */
 export function installAdvice(settings: IngressSettings, release: string): string {
   // Without a namespace, the command would add `default`.
   const command = `steppe ingress enable -namespace=${settings.namespaces[0] ?? 'NAME'} -update`;
@@ -106,8 +109,9 @@ export async function tryProgram(
 }
 
 /**
- * The file may have been replaced since the start, so this asks the program of the process. It must have the mounts of the
- * task, because a node can let tasks see the processes of others.
+ * A shell script that prints the version of the running Traefik. It runs the executable of the process, because the
+ * file may have been replaced since the start. It considers only processes in the task's mount namespace, because a
+ * node can let tasks see the processes of others.
  */
 const SCRIPT = String.raw`for p in /proc/[0-9]*; do
   [ $p/ns/mnt -ef /proc/self/ns/mnt ] || continue

@@ -30,7 +30,7 @@ interface Context {
 export const createIngressClient = ({ flags, io }: Context): ApiClient =>
   createCommandClient({ flags: { ...flags, namespace: INGRESS_JOB.namespace }, io });
 
-/** Prints the events of a change, and monitors its evaluation. @returns the exit code */
+/** Prints the events of a change, monitors its evaluation, and resolves with the exit code. */
 export async function changeIngress(
   context: Context,
   change: (session: IngressSession) => Promise<void>,

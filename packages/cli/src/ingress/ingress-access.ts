@@ -1,4 +1,4 @@
-// The commands that withdraw a namespace, and that share a domain.
+// The commands that remove a namespace from the ingress, and that grant it the domain of another.
 import { allowDomain, disableIngress, listGrants } from '@steppe/apps/internal';
 import { formatTable } from '../format/columns.js';
 import { defineCommand } from '../shared/command.js';

@@ -1,9 +1,9 @@
-// Reads Traefik's access log from the messages of OpenTelemetry's logs service.
+// Decodes Traefik's access log from the Protocol Buffers messages of OpenTelemetry's logs service.
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { MessageCodec, type Field } from '@steppe/runtime/grpc/internal';
 import * as v from 'valibot';
 
-/** A request that the proxy has answered. Its texts are bounded, and printable ASCII without spaces. */
+/** A request that the proxy has answered. Its texts are limited in length, and are printable ASCII without spaces. */
 export interface RequestLine {
   /** When the response ended, in Unix milliseconds. */
   readonly TimeMs: number;
@@ -42,10 +42,11 @@ const BODY = v.object({
 
 const RECORD = new MessageCodec<LogRecord>({
   body: nested(5, new MessageCodec<Value>({ text: { number: 1, kind: 'text' } })),
-  // The other time of a record is the start of the request in some releases, and its end in others.
+  // The field `time_unix_nano` is of no use: some releases of Traefik put the start of the request there, and others
+  // its end.
   observedNs: { number: 11, kind: 'fixed64' },
 });
-/** Resources, each with scopes, each with records. */
+/** An export request has a list of resources. Each has a list of scopes, and each of those a list of records. */
 const EXPORT_REQUEST = listOf(1, listOf(2, listOf(2, RECORD)));
 
 /** @throws RangeError for an invalid message */
@@ -70,8 +71,9 @@ function accessRecordOf({ observedNs, body }: LogRecord): AccessRecord {
   };
 }
 
+/** Percent-encodes and shortens a text that a visitor has chosen, so that it is safe to print on a terminal. */
 function printable(text: string, maxLength: number): string {
-  // A copy, because a slice of a string would keep all of it in memory.
+  // The buffer makes a copy, because a slice of a string would keep the whole string in memory.
   const bytes = Buffer.from(text.slice(0, maxLength + 1)).toString('latin1');
   const encode = (byte: string): string => `%${byte.charCodeAt(0).toString(16).toUpperCase().padStart(2, '0')}`;
   const encoded = bytes.replaceAll(/[^!-~]/g, encode);

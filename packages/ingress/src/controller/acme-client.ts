@@ -11,8 +11,8 @@ import { LETS_ENCRYPT } from '../job/certificates.js';
 import type { KeyPair } from './proxy-config.js';
 
 const REQUEST_MS = 30_000;
-/** For the validation, and again for the certificate. */
-const PATIENCE_MS = 120_000;
+/** How long the client waits for the validation of a host, and again for its certificate. */
+const POLL_TIMEOUT_MS = 120_000;
 const POLL = { baseMs: 250, maxMs: 10_000 };
 const MAX_REPLY_BYTES = 256 * 1_024;
 const ATTEMPTS = { nonce: 10, read: 3 };
@@ -39,14 +39,14 @@ const AUTHORIZATION = v.object({ status: v.string(), challenges: v.nullish(v.arr
 export interface AcmeSettings {
   /** The URL of the directory; empty for Let's Encrypt. */
   readonly server: string;
-  /** Its CA in PEM; empty for those of the system. */
+  /** The CA of the server in PEM; empty to trust the system's CAs. */
   readonly ca: string;
   readonly email: string;
 }
 
 /** A refusal by the authority. */
 export class AcmeError extends Error {
-  /** Such as `dns` or `rateLimited`. */
+  /** The last part of the problem's type, such as `dns` or `rateLimited`. */
   readonly type: string;
   readonly retryAfterMs: number;
 
@@ -61,7 +61,7 @@ export class AcmeError extends Error {
 interface Session {
   readonly directory: v.InferOutput<typeof DIRECTORY>;
   readonly key: KeyObject;
-  /** The URL of the account. Without it, a request names the key. */
+  /** The URL of the account. Until it is known, requests carry the public key instead. */
   readonly kid?: string;
 }
 
@@ -83,7 +83,10 @@ export class AcmeClient {
     this.#deps = deps;
   }
 
-  /** Rejects unless the authority answers, and has or creates the account of this key. */
+  /**
+   * Reads the directory, and finds or creates the account of a key.
+   * @param pem - the private key of the account
+   */
   async open(pem: string): Promise<Session> {
     const directory = read(DIRECTORY, await this.#send('GET', this.#settings.server || LETS_ENCRYPT));
     const session = { directory, key: createPrivateKey(pem) };
@@ -91,6 +94,7 @@ export class AcmeClient {
     return { ...session, kid: this.#account.kid };
   }
 
+  /** Orders a certificate for a host, with a new key, and waits until it is issued. */
   async order(session: Session, host: string): Promise<KeyPair> {
     const created = await this.#post(session, session.directory.newOrder, {
       identifiers: [{ type: 'dns', value: host }],
@@ -112,7 +116,10 @@ export class AcmeClient {
     return { chain, key: String(privateKey.export({ type: 'pkcs8', format: 'pem' })) };
   }
 
-  /** A refused address must not cost any certificate. */
+  /**
+   * Returns the URL of the account. If the authority refuses the email address, it registers without one, because
+   * certificates matter more.
+   */
   async #register(session: Session): Promise<string> {
     const { email } = this.#settings;
     const contact = email === '' ? [] : [`mailto:${email}`];
@@ -126,7 +133,7 @@ export class AcmeClient {
       return create({});
     });
     const kid = locationOf(reply);
-    // The status 200 means that the account is older than this request.
+    // The status 200 means that the account existed already, so it may have another email address.
     if (reply.status === 200 && tryDecodeJson(ACCOUNT, String(reply.body))?.contact.join() !== contact.join())
       await this.#post({ ...session, kid }, kid, { contact }).catch(warn);
     this.#deps.logger.info('using an ACME account', { url: kid });
@@ -154,24 +161,25 @@ export class AcmeClient {
     }
   }
 
+  /** Reads a resource until it no longer has `transientStatus`. */
   async #poll<T extends { readonly status: string }>(
     session: Session,
     url: string,
     schema: v.GenericSchema<unknown, T>,
-    passing: string,
+    transientStatus: string,
   ): Promise<T> {
     const { clock } = this.#deps;
-    const endMs = clock.monotonic() + PATIENCE_MS;
+    const endMs = clock.monotonic() + POLL_TIMEOUT_MS;
     for (let polls = 1; clock.monotonic() < endMs; polls += 1) {
       const reply = await this.#post(session, url);
       const value = read(schema, reply);
-      if (value.status !== passing) return value;
+      if (value.status !== transientStatus) return value;
       await sleep(clock, Math.min(POLL.maxMs, Math.max(backoffMs(POLL, polls), this.#retryAfterMs(reply))));
     }
-    throw new Error(`the order is still ${passing} after ${PATIENCE_MS / 1_000} seconds`);
+    throw new Error(`the order is still ${transientStatus} after ${POLL_TIMEOUT_MS / 1_000} seconds`);
   }
 
-  /** Without a payload, it only reads. */
+  /** Sends a signed request. Without a payload it is a read, which RFC 8555 calls POST-as-GET. */
   async #post({ directory, key, kid }: Session, url: string, payload?: object): Promise<HttpReply> {
     for (let attempt = 1; ; attempt += 1) {
       const nonce = this.#takeNonce() ?? (await this.#send('HEAD', directory.newNonce)).headers['replay-nonce'];
@@ -186,7 +194,8 @@ export class AcmeClient {
         const type = error instanceof AcmeError ? error.type : '';
         if (type === 'accountDoesNotExist') this.#account = undefined;
         if (type === 'badNonce' && attempt < ATTEMPTS.nonce) continue;
-        // A lost reply must not lose a certificate that counts towards the limits.
+        // Only reads are repeated. Giving up on one could lose a certificate that already counts towards the rate
+        // limits.
         if (payload !== undefined || !['', 'serverInternal'].includes(type) || attempt >= ATTEMPTS.read) throw error;
         await sleep(this.#deps.clock, attempt * 1_000);
       }
@@ -237,7 +246,7 @@ function locationOf({ headers: { location } }: HttpReply): string {
   return location;
 }
 
-/** The public members, in the order that a thumbprint needs. */
+/** The public members of a key, in the order that a thumbprint requires (RFC 7638). */
 function jwkOf(key: KeyObject): object {
   const { crv, e, kty, n, x, y } = key.export({ format: 'jwk' });
   return { crv, e, kty, n, x, y };

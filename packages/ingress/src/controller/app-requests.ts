@@ -7,18 +7,18 @@ interface Slot {
   readonly startMs: number;
   requests: number;
   failures: number;
-  /** How many have taken each step of time. */
+  /** A histogram of their durations, with one count for each of the `BUCKETS`. */
   readonly durations: Uint32Array;
 }
 
 const SLOT_MS = 30_000;
 const WINDOW_MS = 300_000;
-/** From 0.1 ms to more than two minutes, to within 8 %. */
-const STEPS = { count: 96, firstMs: 0.1, factor: 1.16 } as const;
+/** Exponential buckets, which cover 0.1 ms to more than two minutes with an error of at most 8%. */
+const BUCKETS = { count: 96, firstMs: 0.1, factor: 1.16 } as const;
 
-/** The last lines and the recent figures of one app. The figures also count the lines that are gone. */
+/** The latest log lines and the recent traffic statistics of one app. The statistics also count the dropped lines. */
 export class AppRequests {
-  /** Tells its cursors from those of an earlier controller. */
+  /** Distinguishes the cursors of this log from those of an earlier controller. */
   readonly #id = randomUUID();
   readonly #createdMs: number;
   #lines: RequestLine[] = [];
@@ -35,10 +35,10 @@ export class AppRequests {
     const slot = this.#slotAt(nowMs);
     slot.requests += 1;
     if (line.Status >= 500) slot.failures += 1;
-    // The duration of a WebSocket is that of its connection.
+    // The duration of a WebSocket is that of its whole connection, and says nothing about latency.
     if (line.Status < 200) return;
-    const step = Math.round(Math.log(line.DurationMs / STEPS.firstMs) / Math.log(STEPS.factor));
-    const at = Math.min(Math.max(step, 0), STEPS.count - 1);
+    const bucket = Math.round(Math.log(line.DurationMs / BUCKETS.firstMs) / Math.log(BUCKETS.factor));
+    const at = Math.min(Math.max(bucket, 0), BUCKETS.count - 1);
     slot.durations[at] = (slot.durations[at] ?? 0) + 1;
   }
 
@@ -46,7 +46,10 @@ export class AppRequests {
     if (this.#lines.length > count) this.#lines = this.#lines.slice(this.#lines.length - count);
   }
 
-  /** @param after - the cursor of an earlier reply, or empty */
+  /**
+   * The newest lines that follow a cursor.
+   * @param after - the cursor of an earlier reply, or empty to start at the beginning
+   */
   lines(after: string, limit: number): Omit<Lines, 'MissedMs' | 'StartedMs'> {
     const [id, seen] = after.split('_');
     const unseen = this.#count - (id === this.#id ? Math.min(Number(seen) || 0, this.#count) : 0);
@@ -54,15 +57,21 @@ export class AppRequests {
     return { Cursor: `${this.#id}_${this.#count}`, Lines: shown, Skipped: unseen - shown.length };
   }
 
-  /** @param heardMs - when the proxy began to report @param missedMs - when a report was last lost */
-  traffic(nowMs: number, { heardMs, missedMs }: { readonly heardMs: number; readonly missedMs: number }): AppTraffic {
-    const fromMs = Math.max(startOfSlot(nowMs) - WINDOW_MS, this.#createdMs, heardMs);
+  /**
+   * The statistics of the last five minutes. They begin no earlier than the proxy's first report, and are incomplete if
+   * a report was lost in their period.
+   */
+  traffic(
+    nowMs: number,
+    { firstReportMs, lastLossMs }: { readonly firstReportMs: number; readonly lastLossMs: number },
+  ): AppTraffic {
+    const fromMs = Math.max(startOfSlot(nowMs) - WINDOW_MS, this.#createdMs, firstReportMs);
     const slots = this.#slots.filter(({ startMs }) => startMs >= startOfSlot(fromMs));
     const sum = (count: (slot: Slot) => number): number => slots.reduce((total, slot) => total + count(slot), 0);
-    const durations = Array.from({ length: STEPS.count }, (_, at) => sum((slot) => slot.durations[at] ?? 0));
+    const durations = Array.from({ length: BUCKETS.count }, (_, at) => sum((slot) => slot.durations[at] ?? 0));
     return {
       Failures: sum(({ failures }) => failures),
-      IsComplete: missedMs < fromMs,
+      IsComplete: lastLossMs < fromMs,
       MedianMs: quantile(durations, 0.5),
       P95Ms: quantile(durations, 0.95),
       Requests: sum(({ requests }) => requests),
@@ -74,7 +83,7 @@ export class AppRequests {
     const startMs = startOfSlot(nowMs);
     const last = this.#slots.at(-1);
     if (last?.startMs === startMs) return last;
-    const slot = { startMs, requests: 0, failures: 0, durations: new Uint32Array(STEPS.count) };
+    const slot = { startMs, requests: 0, failures: 0, durations: new Uint32Array(BUCKETS.count) };
     this.#slots = [...this.#slots.slice(-WINDOW_MS / SLOT_MS), slot];
     return slot;
   }
@@ -82,9 +91,14 @@ export class AppRequests {
 
 const startOfSlot = (timeMs: number): number => timeMs - (timeMs % SLOT_MS);
 
-function quantile(counts: readonly number[], share: number): number | null {
-  let rest = Math.ceil(share * counts.reduce((total, count) => total + count, 0));
-  if (rest === 0) return null;
-  const step = counts.findIndex((count) => (rest -= count) <= 0);
-  return Number((STEPS.firstMs * STEPS.factor ** step).toPrecision(2));
+/** Estimates a quantile of the durations in a histogram, in milliseconds; `null` if the histogram is empty. */
+function quantile(counts: readonly number[], fraction: number): number | null {
+  const rank = Math.ceil(fraction * counts.reduce((total, count) => total + count, 0));
+  if (rank === 0) return null;
+  let seen = 0;
+  const bucket = counts.findIndex((count) => {
+    seen += count;
+    return seen >= rank;
+  });
+  return Number((BUCKETS.firstMs * BUCKETS.factor ** bucket).toPrecision(2));
 }

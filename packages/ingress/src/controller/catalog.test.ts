@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { routeTags } from '../tags/app-tags.js';
 import { catalogOf } from './catalog.js';
 import { nextHolders } from './host-holders.js';
-import { withRechecked, type Instance, type RouteTable } from './route-table.js';
+import { keepPendingInService, type Instance, type RouteTable } from './route-table.js';
 import { StickyWatch } from './sticky-watch.js';
 
 const ROUTE = { namespace: 'a', name: 'shop', domains: ['shop.example.com'] };
@@ -63,7 +63,7 @@ test('all instances of an app get the tags of the newest, and only the domains t
 test('instances stay in service while a changed check has no result, but new ones wait', () => {
   let table: RouteTable | undefined;
   const ports = ['pending', 'passing', 'pending', 'pending', 'critical', 'pending'].map((Health) => {
-    table = withRechecked(tableOf([instance(2, { Health })]), table);
+    table = keepPendingInService(tableOf([instance(2, { Health })]), table);
     return entriesOf(table).length;
   });
   expect(ports).toEqual([0, 1, 1, 1, 0, 0]);

@@ -1,32 +1,25 @@
-// Turns the routes into the instances that Traefik's Nomad provider reads. Unlike its file provider, that skips only the
-// instance with a bad tag. So whatever has unchecked tags is an instance of its own, as is each server of a service.
+// OrderPlan the route table into everything that Traefik routes by. This module is pure: the controller does the I/O.
 import { errorMessage } from '@steppe/values';
 import { groupBy } from '@steppe/values/internal';
-import { READY_HOST } from '../job/layout.js';
-import { ATTEMPTS, ENABLE, hostRule, routerTags, STICKY_FIELDS } from '../tags/app-tags.js';
 import { DefinitionGraph } from '../tags/definition-graph.js';
-import { isTrusted } from '../tags/definition.js';
 import { costBudgetOf } from '../tags/load.js';
+import { isTrusted } from '../tags/scope.js';
+import { entriesOf, type Entry } from './catalog-entries.js';
 import { assignHosts, type Holder } from './host-holders.js';
 import { routersOfNamespace } from './namespace-routes.js';
-import { BANDS, guardOf, httpsMarkOf, tagsOfRouters, type RankedRouter } from './ranked-routers.js';
+import { BANDS, domainGuardOf, httpsMarkerOf, type HostRights, type RankedRouter } from './ranked-routers.js';
 import { policyIn, type RouteTable } from './route-table.js';
-import { sourceOfApp, sourcesOfService, type Server, type Source } from './sources.js';
+import { sourceOfApp, sourcesOfService, type Source } from './sources.js';
 
-export interface Entry {
-  readonly ServiceName: string;
-  readonly Address: string;
-  readonly Port: number;
-  readonly Tags: readonly string[];
-}
+const ANY_CONNECTION = 'HostSNI(`*`)';
 
 export interface Catalog {
   readonly entries: readonly Entry[];
-  /** Those that need a certificate. */
+  /** The hosts that need a certificate. */
   readonly hosts: readonly string[];
-  /** The same, with the domains of apps first. Several namespaces can have one host. */
+  /** The same hosts by namespace, with the domains of apps first. Several namespaces can have the same host. */
   readonly hostsByNamespace: ReadonlyMap<string, readonly string[]>;
-  /** For the next call. */
+  /** The caller passes these to the next call, so that hosts stay with their namespaces. */
   readonly holders: readonly Holder[];
 }
 
@@ -36,126 +29,124 @@ interface CatalogContext {
   readonly certificates: readonly { readonly names: readonly string[] }[];
 }
 
-const NOWHERE = { Address: '127.0.0.1', Port: 1 };
-/** Traefik gives an instance without a router a default one, so each repeats this. */
-const READY = routerTags('ready', { rule: hostRule(READY_HOST), entrypoints: 'private', service: 'ping@internal' });
-/** Traefik reads the names in one instance in quadratic time. */
-const NAMES_PER_ENTRY = 32;
-const RETRY = `traefik.http.middlewares.retry.retry.attempts=${ATTEMPTS}`;
+/** Receives a sentence about a tag that has no effect, and the namespace of that tag. */
+type Warn = (problem: string, namespace: string) => void;
+
+/** For each name, the names of every certificate that has it. */
+type CertificateIndex = ReadonlyMap<string, readonly { readonly names: readonly string[] }[]>;
 
 export function catalogOf(
   table: RouteTable,
-  warn: (problem: string) => void,
+  warn: Warn,
   context: CatalogContext = { holders: [], nowMs: 0, certificates: [] },
 ): Catalog {
-  const sources = readSources(table, warn);
-  const all = [...sources.values()].flat();
-  const graph = new DefinitionGraph(
-    all.flatMap(({ definitions }) => definitions),
-    true,
-  );
+  const sourcesByNamespace = readSources(table, warn);
+  const sources = [...sourcesByNamespace.values()].flat();
+  const definitions = sources.flatMap((source) => source.definitions);
+  const graph = new DefinitionGraph(definitions, { isComplete: true });
   const servers = groupBy(
-    all.flatMap((source) => source.servers),
+    sources.flatMap((source) => source.servers),
     ({ definition }) => definition.id,
   );
-  const { holders, httpHosts, rightsOf } = assignHosts(table, sources, context);
-  const used = new Set<string>();
+  const certificates = indexCertificates(context);
+  const { holders, httpHosts, rightsOf } = assignHosts(table, sourcesByNamespace, context);
+
+  const usedIds = new Set<string>();
   const hostsByNamespace = new Map<string, readonly string[]>();
-  const shared = groupBy(
-    context.certificates.flatMap(({ names }) => names.map((name) => ({ name, names }))),
-    ({ name }) => name,
-  );
-  const routers = [...sources].flatMap(([namespace, own]) => {
+  const routers = [...sourcesByNamespace].flatMap(([namespace, own]) => {
     const rights = rightsOf(namespace);
-    const terms = policyIn(table, namespace);
-    const tagged = own.flatMap((source) => source.routers);
-    const certified = tagged
-      .flatMap((router) => router.certified)
-      .filter((host) => rights.bandOf(host, 'http') !== undefined);
-    const domains = own.flatMap(({ app }) => app?.Domains ?? []);
-    hostsByNamespace.set(namespace, [...new Set([...domains, ...certified])]);
-    const named = new Set(rights.hosts);
-    const isOwn = (name: string): boolean => rights.domains.has(name) || named.has(name);
+    const policy = policyIn(table, namespace);
+    hostsByNamespace.set(namespace, hostsToCertify(own, rights));
     return routersOfNamespace(own, {
       namespace,
-      isUntrusted: !isTrusted({ trust: terms.Trust }),
-      budget: costBudgetOf(terms.Routes ?? 0),
+      isUntrusted: !isTrusted({ trust: policy.Trust }),
+      budget: costBudgetOf(policy.Routes ?? 0),
       rights,
       graph,
       countServers: (id) => servers.get(id)?.length ?? 0,
-      sharesCertificate: (host) =>
-        shared.has(host.replace(/^[^.]*/, '*')) || (shared.get(host) ?? []).some(({ names }) => !names.every(isOwn)),
-      use: (id) => used.add(id),
+      sharesCertificate: sharedCertificateTest(certificates, rights),
+      use: (id) => usedIds.add(id),
     });
   });
-  for (const id of used) for (const each of graph.get(id)?.uses ?? []) used.add(each.id);
-  const sticky = new Set(all.flatMap(({ app, appService }) => (app?.isSticky === true ? (appService?.id ?? []) : [])));
-  const middlewares = [...used].flatMap((id) => graph.get(id) ?? []).filter(({ kind }) => kind === 'middlewares');
-  const tagsOfMiddlewares = (isUntrusted: boolean): readonly (readonly string[])[] =>
-    middlewares.filter((each) => each.isUntrusted === isUntrusted).map(({ id, fields }) => tagsOf(id, fields));
+  // The loop also visits the IDs that it adds.
+  for (const id of usedIds) for (const reference of graph.get(id)?.uses ?? []) usedIds.add(reference.id);
+
   return {
-    entries: [
-      entryOf([...READY, RETRY]),
-      ...joined(tagsOfRouters(withGuards(routers, table, httpHosts))).map(entryOf),
-      ...[...joined(tagsOfMiddlewares(true)), ...tagsOfMiddlewares(false)].map((tags) => entryOf([...READY, ...tags])),
-      ...[...used].flatMap((id) => servers.get(id)?.map((each) => entryOfServer(each, sticky.has(id))) ?? []),
-    ],
+    entries: entriesOf({
+      routers: withHostGuards(routers, table, httpHosts),
+      middlewares: [...usedIds].flatMap((id) => graph.get(id) ?? []).filter(({ kind }) => kind === 'middlewares'),
+      servers: [...usedIds].flatMap((id) => servers.get(id) ?? []),
+      stickyServiceIds: new Set(sources.flatMap(({ app, appService }) => (app?.isSticky && appService?.id) || [])),
+    }),
     hosts: [...new Set([...table.Apps.flatMap(({ Domains }) => Domains), ...[...hostsByNamespace.values()].flat()])],
     hostsByNamespace,
     holders,
   };
 }
 
-function readSources(table: RouteTable, warn: (problem: string) => void): ReadonlyMap<string, readonly Source[]> {
-  const apps = groupBy(table.Apps, ({ Namespace }) => Namespace);
-  const services = groupBy(table.Services, ({ Namespace }) => Namespace);
-  return new Map(
-    Array.from(new Set([...apps.keys(), ...services.keys()]), (namespace) => {
-      const context = { trust: policyIn(table, namespace).Trust, warn };
-      const own = apps.get(namespace) ?? [];
-      try {
-        const others = (services.get(namespace) ?? []).flatMap((service) => sourcesOfService(service, context));
-        return [namespace, own.map((app) => sourceOfApp(app, context)).concat(others)];
-      } catch (error) {
-        // Any of its tags may restrict any of its routes.
-        warn(`the namespace ${namespace} is closed, because its tags cannot be read: ${errorMessage(error)}`);
-        return [namespace, own.map((app) => sourceOfApp({ ...app, Instances: [] }, context))];
-      }
-    }),
-  );
+function readSources(table: RouteTable, warn: Warn): ReadonlyMap<string, readonly Source[]> {
+  const appsByNamespace = groupBy(table.Apps, ({ Namespace }) => Namespace);
+  const servicesByNamespace = groupBy(table.Services, ({ Namespace }) => Namespace);
+  const readNamespace = (namespace: string): readonly Source[] => {
+    const context = { trust: policyIn(table, namespace).Trust, warn: (problem: string) => warn(problem, namespace) };
+    const apps = appsByNamespace.get(namespace) ?? [];
+    try {
+      const services = (servicesByNamespace.get(namespace) ?? []).flatMap((each) => sourcesOfService(each, context));
+      return apps.map((app) => sourceOfApp(app, context)).concat(services);
+    } catch (error) {
+      // Any tag of a namespace may restrict any of its routes, so none of them stays open.
+      context.warn(`the namespace ${namespace} is closed, because its tags cannot be read: ${errorMessage(error)}`);
+      return apps.map((app) => sourceOfApp({ ...app, Instances: [] }, context));
+    }
+  };
+  const namespaces = new Set([...appsByNamespace.keys(), ...servicesByNamespace.keys()]);
+  return new Map(Array.from(namespaces, (namespace) => [namespace, readNamespace(namespace)]));
 }
 
-/** Adds what keeps the hosts of HTTP routers from rules for any host. Those of TCP need trust. */
-function withGuards(
+/** The domains of a namespace's apps, and the hosts of its routers that no app of another namespace owns. */
+function hostsToCertify(sources: readonly Source[], { bandOf }: HostRights): readonly string[] {
+  const domains = sources.flatMap(({ app }) => app?.Domains ?? []);
+  const hosts = sources.flatMap(({ routers }) => routers).flatMap(({ certifiedHosts }) => certifiedHosts);
+  return [...new Set([...domains, ...hosts.filter((host) => bandOf(host, 'http') !== undefined)])];
+}
+
+const indexCertificates = ({ certificates }: CatalogContext): CertificateIndex =>
+  groupBy(
+    certificates.flatMap(({ names }) => names.map((name) => ({ name, names }))),
+    ({ name }) => name,
+  );
+
+/** Returns a test for whether a host's certificate is a wildcard, or has a name that is not the namespace's own. */
+function sharedCertificateTest(certificates: CertificateIndex, rights: HostRights): (host: string) => boolean {
+  const hosts = new Set(rights.hosts);
+  const isOwn = (name: string): boolean => rights.domains.has(name) || hosts.has(name);
+  return (host) =>
+    certificates.has(host.replace(/^[^.]*/, '*')) ||
+    (certificates.get(host) ?? []).some(({ names }) => !names.every(isOwn));
+}
+
+/** If a router matches any host, this adds the routers that keep it from the hosts of other HTTP routers. */
+function withHostGuards(
   routers: readonly RankedRouter[],
   { Apps }: RouteTable,
   httpHosts: ReadonlySet<string>,
 ): readonly RankedRouter[] {
-  const hasAnyHost = (protocol: string): boolean =>
+  const hasCatchAll = (protocol: RankedRouter['protocol']): boolean =>
     routers.some((each) => each.protocol === protocol && each.band === BANDS.anyHost);
-  const [forHttp, forTcp] = [hasAnyHost('http'), hasAnyHost('tcp')];
-  const guards = Array.from(groupBy(forHttp ? Apps : [], ({ Namespace }) => Namespace).values(), (apps) =>
-    apps.flatMap(({ Domains }) => Domains),
-  ).flatMap((domains) => (domains.length > 0 ? guardOf(domains) : []));
-  // Traefik takes an HTTP rule without `Host` for one that needs all connections, and so precedes this plain TCP rule.
-  const ofTcp = (router: RankedRouter): RankedRouter =>
-    !forHttp && router.fields['rule'] === 'HostSNI(`*`)'
-      ? { ...router, fields: { ...router.fields, rule: 'HostSNI(`*`) && HostSNI(`*`)' } }
-      : router;
-  return [...routers.map(ofTcp), ...guards, ...(forTcp && httpHosts.size > 0 ? [httpsMarkOf([...httpHosts])] : [])];
+  const markers = hasCatchAll('tcp') && httpHosts.size > 0 ? [httpsMarkerOf([...httpHosts])] : [];
+  if (!hasCatchAll('http')) return [...routers.map(withCompoundCatchAll), ...markers];
+  const guards = [...groupBy(Apps, ({ Namespace }) => Namespace).values()]
+    .map((apps) => apps.flatMap(({ Domains }) => Domains))
+    .filter((domains) => domains.length > 0)
+    .map(domainGuardOf);
+  return [...routers, ...guards, ...markers];
 }
 
-const joined = (all: readonly (readonly string[])[]): readonly (readonly string[])[] =>
-  Array.from({ length: Math.ceil(all.length / NAMES_PER_ENTRY) }, (_, at) =>
-    all.slice(at * NAMES_PER_ENTRY, (at + 1) * NAMES_PER_ENTRY).flat(),
-  );
-
-function entryOfServer({ Address, Port, definition, fields }: Server, isSticky: boolean): Entry {
-  const tags = tagsOf(definition.id, new Map([...fields, ...(isSticky ? STICKY_FIELDS : [])]));
-  return { ...entryOf(definition.protocol === 'http' ? [...READY, ...tags] : tags), Address, Port };
-}
-
-const entryOf = (tags: readonly string[]): Entry => ({ ServiceName: 'unused', ...NOWHERE, Tags: [ENABLE, ...tags] });
-
-const tagsOf = (id: string, fields: ReadonlyMap<string, string>): readonly string[] =>
-  Array.from(fields, ([field, value]) => `traefik.${id}.${field}=${value}`);
+/**
+ * The ingress's HTTP rules avoid `Host`, so Traefik assumes that they need every connection, and prefers them to the plain
+ * TCP rule for all connections. It does not prefer them to an equivalent compound rule.
+ */
+const withCompoundCatchAll = (router: RankedRouter): RankedRouter =>
+  router.fields['rule'] === ANY_CONNECTION
+    ? { ...router, fields: { ...router.fields, rule: `${ANY_CONNECTION} && ${ANY_CONNECTION}` } }
+    : router;

@@ -4,7 +4,7 @@ import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { generateKeyPairSync } from 'node:crypto';
 import { readdirSync, readFileSync } from 'node:fs';
 import { authorityOf, parseCertificate, pathOf, type Certificate } from '../job/certificates.js';
-import { CertificateStore, SPARE_FILE_MS } from './certificate-store.js';
+import { CertificateStore, UNUSED_FILE_MS } from './certificate-store.js';
 import { createKeyPair } from './test-key-pair.js';
 
 const DAY_MS = 86_400_000;
@@ -63,10 +63,10 @@ test('it adopts what 0.5.0 has left, and deletes those files only after the time
   await exchange(store);
   expect((await exchange(open())).requireAccountKey()).toBe(privateKey.export({ type: 'pkcs8', format: 'pem' }));
   const countAfter = async (ms: number) => {
-    await store.prune({ presented: [], hosts: [], spares: new Map() }, NOW.nowMs + ms);
+    await store.prune({ presented: [], hosts: [], maxUnused: new Map() }, NOW.nowMs + ms);
     return readdirSync(directory).filter((name) => /^(?:issuer|variables)/.test(name)).length;
   };
-  expect([await countAfter(0), await countAfter(SPARE_FILE_MS)]).toEqual([2, 0]);
+  expect([await countAfter(0), await countAfter(UNUSED_FILE_MS)]).toEqual([2, 0]);
 });
 
 test('a renewal replaces a certificate that would last longer', async () => {
@@ -81,6 +81,6 @@ test('a namespace loses only its own oldest certificates that no domain needs', 
   for (const [at, host] of ['used.a', 'oldest.a', 'old.b', 'old.a', 'new.a'].entries())
     store.add(await certify(host, 10 + at, { namespace: host.slice(-1) }));
   await exchange(store);
-  await store.prune({ presented: [], hosts: ['used.a'], spares: new Map([['a', 2]]) }, NOW.nowMs);
+  await store.prune({ presented: [], hosts: ['used.a'], maxUnused: new Map([['a', 2]]) }, NOW.nowMs);
   expect(namesIn(await exchange(store))).toEqual(['new.a', 'old.a', 'old.b', 'used.a']);
 });

@@ -8,15 +8,19 @@ import { CHALLENGE_PATH, ORDER_STATE_PATH, READY_HOST } from '../job/layout.js';
 import type { KeyPair } from './proxy-config.js';
 
 /**
- * Answers the challenges that the proxy passes on. The proxy accepts only its certificate, so a task that takes the port
- * while the controller restarts gets no request.
+ * Answers the ACME challenges that the proxy passes on. The proxy accepts only this server's certificate, so a task
+ * that takes the port while the controller restarts gets no request.
  */
 export class ChallengeServer {
   readonly #probe = randomUUID();
-  /** By their tokens. */
+  /** The answers to the pending challenges, by their tokens. */
   readonly answers = new Map<string, string>([[this.#probe, this.#probe]]);
   readonly #server: Server;
 
+  /**
+   * Creates a server that does not listen yet.
+   * @param stateOf - gives the reply at `ORDER_STATE_PATH` for a host, or `undefined` for 404
+   */
   constructor({ chain, key }: KeyPair, stateOf: (host: string) => string | undefined) {
     this.#server = createServer({ cert: chain, key }, ({ url = '', headers: { host = '' } }, response) => {
       const text = url === ORDER_STATE_PATH ? stateOf(host) : this.answers.get(url.slice(CHALLENGE_PATH.length));
@@ -24,13 +28,13 @@ export class ChallengeServer {
     });
   }
 
-  /** @returns the port */
+  /** Listens on a free port of the loopback address, and returns that port. */
   async listen(): Promise<number> {
     await once(this.#server.listen(0, '127.0.0.1'), 'listening');
     return (this.#server.address() as AddressInfo).port;
   }
 
-  /** Rejects unless a challenge would arrive. */
+  /** Sends a challenge of its own through the proxy, and rejects unless that arrives here. */
   async probe(clock: Clock): Promise<void> {
     const { body } = await httpRequest(
       { host: '127.0.0.1', port: 80, path: `${CHALLENGE_PATH}${this.#probe}`, headers: { host: READY_HOST } },

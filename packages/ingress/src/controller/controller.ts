@@ -1,37 +1,40 @@
 import type { ApiClient } from '@steppe/api';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { Duty, lookUpHost, rateLimitedLogger, replaceFile, retry } from '@steppe/runtime/internal';
-import { networkInterfaces } from 'node:os';
 import * as v from 'valibot';
-import { authorityOf, chooseCertificates, dueTimes, type Preference } from '../job/certificates.js';
+import { chooseCertificates, dueTimes, type Preference } from '../job/certificate-choice.js';
+import { authorityOf } from '../job/certificates.js';
 import { CATALOG_SOCKET, ORDER_WAITS, PROXY_FILE, VOLUME_DIRECTORY } from '../job/layout.js';
 import { AcmeClient, type AcmeSettings } from './acme-client.js';
 import { CatalogServer } from './catalog-server.js';
-import { catalogOf } from './catalog.js';
-import { CertificateStore, SPARE_FILE_MS, type Usage } from './certificate-store.js';
+import { catalogOf, type Catalog } from './catalog.js';
+import { CertificateStore, UNUSED_FILE_MS, type CertificateUsage } from './certificate-store.js';
 import { ChallengeServer } from './challenge-server.js';
 import { HOLDERS, type Holder } from './host-holders.js';
 import { Issuer } from './issuer.js';
+import { readLocalRanges } from './local-ranges.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
 import type { RequestLog } from './request-log.js';
-import { ROUTE_TABLE, policyIn, withRechecked, type RouteTable } from './route-table.js';
+import { keepPendingInService, policyIn, ROUTE_TABLE, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
-import { STICKY_PAUSE_MS, StickyWatch } from './sticky-watch.js';
+import { PROBE_INTERVAL_MS, StickyWatch } from './sticky-watch.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
 const HOLDERS_FILE = `${VOLUME_DIRECTORY}/host-holders.json`;
 const RETRY = { baseMs: 250, maxMs: 2_000 };
 const MINUTE_MS = 60_000;
-/** Bounds what a busy region costs the servers. */
+/** The pause after each reply of a watch, which limits what a busy region costs the servers. */
 const READ_PAUSE_MS = 200;
-/** After this time without the servers, it starts with the routes that it has saved. */
+/** If the servers have not answered after this time, the controller starts with the routes that it has saved. */
 const START_WAIT_MS = 3_000;
-/** The defaults of Steppe, Docker and Podman. A bridge is not listed before its first task runs. */
-const BRIDGE_RANGES = ['172.26.64.0/20', '172.17.0.0/16', '10.88.0.0/16'];
-const BRIDGE = /^(?:steppe|nomad|docker|podman|cni|br-[\da-f]{12}$)/;
-/** For each message of each namespace. */
+/** The rate limit for each log message of each namespace. */
 const LOG_RATE = { burst: 50, perSecond: 1 / 60 };
+/** Certificates are chosen again at the first publication after `refreshMs`, which comes within another minute. */
+const CERTIFICATE_CHOICE = { refreshMs: MINUTE_MS / 2, lifetimeMs: 1.5 * MINUTE_MS };
+
+/** What the controller reads from the servers before it configures the proxy for the first time. */
+type Input = 'routes' | 'certificates';
 
 interface ControllerOptions {
   readonly acme: AcmeSettings;
@@ -42,7 +45,7 @@ interface ControllerDeps {
   readonly client: ApiClient;
   readonly clock: Clock;
   readonly logger: Logger;
-  /** Without it, the proxy reports no requests. */
+  /** The request log; `undefined` if it is turned off. */
   readonly requests?: RequestLog | undefined;
 }
 
@@ -55,17 +58,17 @@ export class Controller {
   readonly #sticky = new StickyWatch();
   readonly #challenges: ChallengeServer;
   readonly #issuer: Issuer;
-  readonly #duties: Readonly<Record<'publish' | 'keep' | 'save', Duty>>;
+  readonly #duties: Readonly<Record<'publish' | 'persist' | 'sync', Duty>>;
   readonly #loggers = new Map<string, Logger>();
   #issuerPort = 0;
   #table: RouteTable | undefined = readState(ROUTES_FILE, ROUTE_TABLE);
-  readonly #awaited = new Set(['routes', 'certificates']);
+  readonly #pendingInputs = new Set<Input>(['routes', 'certificates']);
   #holders: readonly Holder[] = readState(HOLDERS_FILE, HOLDERS) ?? [];
   #isListening = false;
-  #problems: ReadonlySet<string> = new Set();
-  #usage: Usage | undefined;
-  /** From what the file of the proxy was made, and when. Cleared when the certificates change. */
-  #written: { readonly input: string; readonly atMs: number } | undefined;
+  #loggedProblems: ReadonlyMap<string, string> = new Map();
+  #usage: CertificateUsage | undefined;
+  /** The input from which the proxy's file was last written, and when. It is cleared when the certificates change. */
+  #proxyFile: { readonly input: string; readonly atMs: number } | undefined;
 
   constructor(options: ControllerOptions, deps: ControllerDeps) {
     this.#options = options;
@@ -85,7 +88,7 @@ export class Controller {
         prepare: () => this.#prepareOrders(),
         onIssued: (certificate) => {
           this.#store.add(certificate);
-          this.#written = undefined;
+          this.#proxyFile = undefined;
           for (const duty of Object.values(this.#duties)) duty.wake();
         },
       },
@@ -94,33 +97,33 @@ export class Controller {
       new Duty({ task, intervalMs, round, retry: RETRY }, deps);
     this.#duties = {
       publish: duty('configure the proxy', MINUTE_MS, () => this.#publish()),
-      // A slow disk must not delay the next change of instances.
-      keep: duty('save the routes and new certificates', 24 * 60 * MINUTE_MS, () => this.#keep()),
-      save: duty('exchange certificates with the servers', SPARE_FILE_MS, () => this.#save()),
+      // Saving is a duty of its own, so that a slow disk does not delay the next change of instances.
+      persist: duty('save the routes and new certificates', 24 * 60 * MINUTE_MS, () => this.#persist()),
+      sync: duty('exchange certificates with the servers', UNUSED_FILE_MS, () => this.#syncCertificates()),
     };
   }
 
   async start(): Promise<void> {
     const { client, clock } = this.#deps;
-    const { keep, save } = this.#duties;
+    const { persist, sync } = this.#duties;
     this.#issuerPort = await this.#challenges.listen();
     this.#issuer.start();
-    if (this.#table !== undefined) clock.setTimer(START_WAIT_MS, () => this.#arrive(...this.#awaited));
+    if (this.#table !== undefined) clock.setTimer(START_WAIT_MS, () => this.#markLoaded(...this.#pendingInputs));
     for (const duty of Object.values(this.#duties)) duty.start();
-    const probing = { task: 'probe the instances of sticky apps', intervalMs: STICKY_PAUSE_MS };
+    const probing = { task: 'probe the instances of sticky apps', intervalMs: PROBE_INTERVAL_MS };
     new Duty({ ...probing, round: () => this.#probe() }, this.#deps).start();
-    this.#follow(
+    this.#watch(
       'watch the certificates',
       () => client.watch('/v1/vars', { prefix: 'certificates/' }),
-      () => save.wake(),
+      () => sync.wake(),
     );
-    this.#follow(
+    this.#watch(
       'watch the routes',
       () => client.watch('/v1/steppe/ingress/routes', { namespace: '*' }),
       (table) => {
-        this.#table = withRechecked(v.parse(ROUTE_TABLE, table), this.#table);
-        this.#arrive('routes');
-        keep.wake();
+        this.#table = keepPendingInService(v.parse(ROUTE_TABLE, table), this.#table);
+        this.#markLoaded('routes');
+        persist.wake();
       },
     );
   }
@@ -129,14 +132,14 @@ export class Controller {
     return { authority: authorityOf(this.#options.acme.server), nowMs: this.#deps.clock.now() };
   }
 
-  /** No namespace can push the lines of another out of the log. */
+  /** Each namespace has its own rate limit, so that none can push the lines of another out of the log. */
   #loggerOf(namespace: string): Logger {
     const logger = this.#loggers.get(namespace) ?? rateLimitedLogger(this.#deps.logger, this.#deps.clock, LOG_RATE);
     this.#loggers.set(namespace, logger);
     return logger;
   }
 
-  #follow(task: string, values: () => AsyncIterable<unknown>, onValue: (value: unknown) => void): void {
+  #watch(task: string, values: () => AsyncIterable<unknown>, onValue: (value: unknown) => void): void {
     const round = async (): Promise<void> => {
       for await (const value of values()) {
         onValue(value);
@@ -146,8 +149,8 @@ export class Controller {
     new Duty({ task, round, retry: RETRY }, this.#deps).start();
   }
 
-  #arrive(...subjects: readonly string[]): void {
-    for (const each of subjects) this.#awaited.delete(each);
+  #markLoaded(...inputs: readonly Input[]): void {
+    for (const each of inputs) this.#pendingInputs.delete(each);
     this.#duties.publish.wake();
   }
 
@@ -157,41 +160,47 @@ export class Controller {
 
   async #publish(): Promise<void> {
     const table = this.#table;
-    if (table === undefined || this.#awaited.size > 0) return;
-    const problems = new Set<string>();
+    if (table === undefined || this.#pendingInputs.size > 0) return;
+    const problems = new Map<string, string>();
     const context = { holders: this.#holders, nowMs: this.#deps.clock.now(), certificates: this.#store.all };
     const { entries, hosts, hostsByNamespace, holders } = catalogOf(
       this.#sticky.withoutRefusing(table),
-      (problem) => problems.add(problem),
+      (problem, namespace) => problems.set(problem, namespace),
       context,
     );
     this.#holders = holders;
     this.#deps.requests?.route(table.Apps);
-    // This comes first, so that a full disk does not freeze the routes.
+    // The catalog is published before any file is written, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);
-    for (const problem of problems)
-      if (!this.#problems.has(problem)) this.#loggerOf(namespaceOf(problem)).warn('a tag has no effect', { problem });
-    this.#problems = problems;
-    const localRanges = [...BRIDGE_RANGES, ...readLocalRanges()];
-    // Most changes concern only instances, and must not cost more for many certificates.
+    this.#logNewProblems(problems);
+    const localRanges = readLocalRanges();
+    // Most changes concern only instances. They skip the certificates, so that their cost does not grow with the number
+    // of those.
     const input = JSON.stringify([table.NodeAddresses, table.Namespaces, [...hostsByNamespace], localRanges]);
     const atMs = this.#deps.clock.monotonic();
-    if (input !== this.#written?.input || atMs - this.#written.atMs >= MINUTE_MS / 2) {
+    if (input !== this.#proxyFile?.input || atMs - this.#proxyFile.atMs >= CERTIFICATE_CHOICE.refreshMs) {
       this.#supplyCertificates(table, { hosts, hostsByNamespace }, localRanges);
-      this.#written = { input, atMs };
+      this.#proxyFile = { input, atMs };
     }
     if (!this.#isListening) await this.#catalog.listen(CATALOG_SOCKET);
     this.#isListening = true;
   }
 
+  /** @param problems - the namespace of each problem that the tags have now */
+  #logNewProblems(problems: ReadonlyMap<string, string>): void {
+    for (const [problem, namespace] of problems)
+      if (!this.#loggedProblems.has(problem)) this.#loggerOf(namespace).warn('a tag has no effect', { problem });
+    this.#loggedProblems = problems;
+  }
+
   /** Writes the file of the proxy, and tells the issuer when each host needs a certificate. */
   #supplyCertificates(
     table: RouteTable,
-    { hosts, hostsByNamespace }: Pick<ReturnType<typeof catalogOf>, 'hosts' | 'hostsByNamespace'>,
+    { hosts, hostsByNamespace }: Pick<Catalog, 'hosts' | 'hostsByNamespace'>,
     localRanges: readonly string[],
   ): void {
-    // The choice must hold until the next one.
-    const preference = { ...this.#preference, nowMs: this.#deps.clock.now() + 1.5 * MINUTE_MS };
+    // A certificate that would expire before the next choice counts as expired.
+    const preference = { ...this.#preference, nowMs: this.#deps.clock.now() + CERTIFICATE_CHOICE.lifetimeMs };
     const { all } = this.#store;
     // A rule with a pattern names no host, but can match those of the user's certificates.
     const own = all.flatMap(({ authority, names }) => (authority === '' ? names : []));
@@ -203,45 +212,37 @@ export class Controller {
       proxyConfig(table, { certificates, defaultCertificate, issuerPort: this.#issuerPort, localRanges }),
     );
     const withHosts = [...hostsByNamespace].filter(([, { length }]) => length > 0);
-    const spares = new Map(withHosts.map(([name]) => [name, policyIn(table, name).Domains]));
-    this.#usage = { presented: certificates, hosts, spares };
-    const dueOf = dueTimes(this.#store.all, preference.authority);
+    const maxUnused = new Map(withHosts.map(([name]) => [name, policyIn(table, name).Domains]));
+    this.#usage = { presented: certificates, hosts, maxUnused };
+    const dueOf = dueTimes(all, preference.authority);
     const served = [...(table.Namespaces ?? []).map(({ Name }) => Name), ...hostsByNamespace.keys()];
-    this.#issuer.want(
+    this.#issuer.setDemands(
       withHosts.flatMap(([namespace, ofNamespace]) => ofNamespace.map((host) => ({ host, namespace, ...dueOf(host) }))),
       new Map(served.map((name) => [name, policyIn(table, name).Orders])),
     );
   }
 
-  async #keep(): Promise<void> {
+  async #persist(): Promise<void> {
     this.#store.saveOwnState();
     if (this.#table !== undefined) await replaceFile(ROUTES_FILE, JSON.stringify(this.#table), { flush: 'file' });
     await replaceFile(HOLDERS_FILE, JSON.stringify(this.#holders), { flush: 'file' });
   }
 
-  async #save(): Promise<void> {
+  async #syncCertificates(): Promise<void> {
     await this.#store.readVariables();
-    this.#written = undefined;
-    this.#arrive('certificates');
+    this.#proxyFile = undefined;
+    this.#markLoaded('certificates');
     await this.#store.writeVariables(this.#preference);
     if (this.#usage !== undefined) await this.#store.prune(this.#usage, this.#deps.clock.now());
   }
 
+  /** Waits until challenges reach the controller, and returns the key of the ACME account. */
   async #prepareOrders(): Promise<string> {
     const { clock } = this.#deps;
     // The proxy starts after the controller.
     await retry({ clock, backoff: { baseMs: 50, maxMs: 500 }, maxAttempts: 60 }, () => this.#challenges.probe(clock));
     const key = this.#store.requireAccountKey();
-    if (this.#store.hasUnsavedAccount) this.#duties.save.wake();
+    if (this.#store.hasUnsavedAccount) this.#duties.sync.wake();
     return key;
   }
 }
-
-/** A problem begins with a service or a namespace. */
-const namespaceOf = (problem: string): string => /^(?:the )?\w{1,20} ([\w-]{1,128})/.exec(problem)?.[1] ?? '';
-
-/** The connections of other nodes' tasks have the addresses of those nodes. */
-const readLocalRanges = (): readonly string[] =>
-  Object.entries(networkInterfaces()).flatMap(([name, all = []]) =>
-    all.map(({ address, cidr }) => (BRIDGE.test(name) && cidr) || address),
-  );

@@ -1,15 +1,16 @@
 // Decides which namespace may serve which host. The servers know the owners of the domains of apps. A host that only the
 // tags of jobs name stays with the namespace that has served it first.
-import * as v from 'valibot';
 import { groupBy } from '@steppe/values/internal';
-import type { Router } from '../tags/confine-tags.js';
-import { BANDS, type Rights } from './ranked-routers.js';
+import * as v from 'valibot';
+import type { Router } from '../tags/router.js';
+import { BANDS, type HostRights } from './ranked-routers.js';
 import type { RouteTable } from './route-table.js';
 import type { Source } from './sources.js';
 
-/** A job has no instance while it is restarted or moved. */
+/** How long a namespace keeps a host that another wants. A job has no instance while it is restarted or moved. */
 const GRACE_MS = 3_600_000;
 
+/** The namespaces that hold hosts. `leftMs` is the time at which a holder's rules stopped naming its host. */
 export const HOLDERS = v.array(v.object({ host: v.string(), namespace: v.string(), leftMs: v.optional(v.number()) }));
 export type Holder = v.InferOutput<typeof HOLDERS>[number];
 
@@ -17,7 +18,7 @@ interface Assignment {
   readonly holders: readonly Holder[];
   /** The hosts that their owners or holders serve with HTTP. */
   readonly httpHosts: ReadonlySet<string>;
-  readonly rightsOf: (namespace: string) => Rights;
+  readonly rightsOf: (namespace: string) => HostRights;
 }
 
 export function assignHosts(
@@ -46,7 +47,7 @@ export function assignHosts(
     for (const host of hostsOf(routersOf(namespace).filter(({ protocol }) => protocol === 'http')))
       if (held.has(host)) httpHosts.add(host);
   }
-  const rightsOf = (namespace: string): Rights => {
+  const rightsOf = (namespace: string): HostRights => {
     const [granted, held] = [grantedTo(namespace), heldBy(namespace)];
     const ofApps = (sources.get(namespace) ?? []).flatMap(({ app }) => app?.Domains ?? []);
     const domains = new Set([...ofApps, ...granted.filter((domain) => owned.has(domain))]);
@@ -54,6 +55,7 @@ export function assignHosts(
       domains,
       hosts: [...new Set([...hostsOf(routersOf(namespace)), ...granted.filter((host) => !owned.has(host))])],
       bandOf: (host, protocol) => {
+        // A TCP router would take all connections for the host from its HTTP routers.
         if (protocol === 'tcp' && httpHosts.has(host)) return undefined;
         return domains.has(host) || held.has(host) ? BANDS.own : owned.has(host) ? undefined : BANDS.later;
       },
@@ -63,7 +65,7 @@ export function assignHosts(
 }
 
 /**
- * Namespaces that are first seen together share a host.
+ * Updates the holders of hosts. If several namespaces begin to name a free host at once, they all hold it.
  * @param wanted - for each host, the namespaces whose rules name it now
  */
 export function nextHolders(

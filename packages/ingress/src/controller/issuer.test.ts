@@ -1,14 +1,14 @@
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, RecordingLogger, SimClock } from '@steppe/testing';
 import { join } from 'node:path';
-import { Issuer, type ScheduledNeed } from './issuer.js';
+import { Issuer, type CertificateDemand } from './issuer.js';
 import { createKeyPair } from './test-key-pair.js';
 
-const SHARES = new Map([
+const QUOTAS = new Map([
   ['a', 20],
   ['b', 20],
 ]);
-const wishOf = (host: string, changes: Partial<ScheduledNeed> = {}): ScheduledNeed => ({
+const needOf = (host: string, changes: Partial<CertificateDemand> = {}): CertificateDemand => ({
   host,
   namespace: host.slice(-1),
   dueMs: 0,
@@ -16,7 +16,7 @@ const wishOf = (host: string, changes: Partial<ScheduledNeed> = {}): ScheduledNe
   isRenewal: false,
   ...changes,
 });
-const MANY = Array.from({ length: 1_000 }, (_, at) => wishOf(`${at}.a`));
+const MANY = Array.from({ length: 1_000 }, (_, at) => needOf(`${at}.a`));
 
 /** Unless the authority has a certificate, every order fails. The names of the namespace `a` never resolve. */
 function start(file = join(createTempDirectory(), 'orders.json')) {
@@ -44,14 +44,14 @@ function start(file = join(createTempDirectory(), 'orders.json')) {
   return { clock, logger, world, ordered, issuer, file };
 }
 
-test('a share outlasts a restart, and its namespace is told once', async () => {
+test('a quota outlasts a restart, and its namespace is warned once', async () => {
   const first = start();
-  first.issuer.want(MANY, SHARES);
+  first.issuer.setDemands(MANY, QUOTAS);
   await first.clock.advance(60_000);
   expect([first.ordered.length, first.issuer.isWaiting('999.a')]).toEqual([20, true]);
   expect(first.logger.lines.filter(({ message }) => message.startsWith('orders wait'))).toHaveLength(1);
   const second = start(first.file);
-  second.issuer.want([...MANY.slice(500), wishOf('new.b')], SHARES);
+  second.issuer.setDemands([...MANY.slice(500), needOf('new.b')], QUOTAS);
   await second.clock.advance(1_000);
   expect(second.ordered).toEqual(['new.b']);
 });
@@ -59,7 +59,7 @@ test('a share outlasts a restart, and its namespace is told once', async () => {
 test('an outage of the authority uses up no attempt', async () => {
   const { clock, world, ordered, issuer } = start();
   world.isDown = true;
-  issuer.want([wishOf('new.b')], SHARES);
+  issuer.setDemands([needOf('new.b')], QUOTAS);
   await clock.advance(1_800_000);
   world.isDown = false;
   await clock.advance(15_000);
@@ -68,7 +68,7 @@ test('an outage of the authority uses up no attempt', async () => {
 
 test('a corrected name is ordered again while the lookups of another namespace hang', async () => {
   const { clock, world, ordered, issuer } = start();
-  issuer.want([...MANY.slice(0, 30), wishOf('new.b')], SHARES);
+  issuer.setDemands([...MANY.slice(0, 30), needOf('new.b')], QUOTAS);
   await clock.advance(20_000);
   world.address = '192.0.2.2';
   await clock.advance(20_000);
@@ -78,7 +78,7 @@ test('a corrected name is ordered again while the lookups of another namespace h
 test('a renewal begins when it is due, and one that is due on arrival does not repeat at once', async () => {
   const { clock, world, ordered, issuer } = start();
   world.pair = await createKeyPair('old.b', clock.now(), 600_000);
-  const wishes = [wishOf('old.b', { isRenewal: true, dueMs: clock.now() + 80_000, untilMs: clock.now() + 120_000 })];
-  const after = async (ms: number) => (issuer.want(wishes, SHARES), await clock.advance(ms), ordered.length);
+  const demands = [needOf('old.b', { isRenewal: true, dueMs: clock.now() + 80_000, untilMs: clock.now() + 120_000 })];
+  const after = async (ms: number) => (issuer.setDemands(demands, QUOTAS), await clock.advance(ms), ordered.length);
   expect([await after(75_000), await after(10_000), await after(200_000), await after(100_000)]).toEqual([0, 1, 1, 2]);
 });

@@ -2,24 +2,24 @@ import type { Clock, Logger } from '@steppe/runtime';
 import { Duty } from '@steppe/runtime/internal';
 import { authorityOf, parseCertificate, type Certificate } from '../job/certificates.js';
 import { AcmeError, type AcmeClient } from './acme-client.js';
-import { ORDERS, OrderSchedule, type Need, type Shares } from './order-schedule.js';
+import { ORDERS, OrderSchedule, type CertificateNeed, type OrderQuotas } from './order-schedule.js';
 import type { KeyPair } from './proxy-config.js';
 import { readState, writeState } from './state-file.js';
 
-/** Short enough for certificates of a minute. */
-const ORDER_PAUSE_MS = 5_000;
-const LOOKUP_PAUSE_MS = 15_000;
-/** For each namespace, between two pauses. */
-const LOOKUPS = 20;
+/** The interval is short enough to renew a certificate that is valid for only a minute. */
+const ORDER_INTERVAL_MS = 5_000;
+const LOOKUP_INTERVAL_MS = 15_000;
+/** The most hosts of one namespace that a round looks up. */
+const MAX_LOOKUPS = 20;
 const REMINDER_MS = 600_000;
 
 /** A host of a namespace, and the time from which it needs a certificate. */
-export type ScheduledNeed = Need & { readonly dueMs: number };
+export type CertificateDemand = CertificateNeed & { readonly dueMs: number };
 
 interface IssuerOptions {
   /** The URL of the ACME directory; empty for Let's Encrypt. */
   readonly server: string;
-  /** Where it keeps the recent orders. */
+  /** The file in which the recent orders outlast a restart. */
   readonly file: string;
 }
 
@@ -28,7 +28,7 @@ interface IssuerDeps {
   readonly logger: Logger;
   readonly loggerOf: (namespace: string) => Logger;
   readonly acme: Pick<AcmeClient, 'open' | 'order'>;
-  /** Resolves with the key of the account, if a challenge would arrive. */
+  /** Waits until challenges can be answered, and resolves with the key of the ACME account. */
   readonly prepare: () => Promise<string>;
   readonly lookUp: (host: string) => Promise<readonly { readonly address: string }[]>;
   readonly onIssued: (certificate: Certificate) => void;
@@ -40,16 +40,16 @@ export class Issuer {
   readonly #deps: IssuerDeps;
   readonly #schedule: OrderSchedule;
   readonly #duties: Readonly<Record<'order' | 'lookUp', Duty>>;
-  #wishes: readonly ScheduledNeed[] = [];
-  #shares: Shares = new Map();
+  #demands: readonly CertificateDemand[] = [];
+  #quotas: OrderQuotas = new Map();
   #waiting: ReadonlySet<string> = new Set();
   /** The times before which hosts are not renewed, because a backdated certificate can be due on arrival. */
-  readonly #fresh = new Map<string, number>();
-  /** When each namespace was told that its orders wait. */
-  readonly #told = new Map<string, number>();
+  readonly #renewNotBeforeMs = new Map<string, number>();
+  /** When the log last warned that the orders of each namespace wait. */
+  readonly #warnedAtMs = new Map<string, number>();
   /** The namespaces whose lookups are under way. */
   readonly #lookingUp = new Set<string>();
-  readonly #lookedUp = new Map<string, number>();
+  readonly #lookedUpAtMs = new Map<string, number>();
 
   constructor(options: IssuerOptions, deps: IssuerDeps) {
     this.#options = options;
@@ -58,10 +58,13 @@ export class Issuer {
     const retry = { baseMs: 250, maxMs: 15_000 };
     this.#duties = {
       order: new Duty(
-        { task: 'order certificates', intervalMs: ORDER_PAUSE_MS, retry, round: () => this.#order() },
+        { task: 'order certificates', intervalMs: ORDER_INTERVAL_MS, retry, round: () => this.#order() },
         deps,
       ),
-      lookUp: new Duty({ task: 'look up domains', intervalMs: LOOKUP_PAUSE_MS, round: () => this.#lookUp() }, deps),
+      lookUp: new Duty(
+        { task: 'look up domains', intervalMs: LOOKUP_INTERVAL_MS, round: () => this.#startLookups() },
+        deps,
+      ),
     };
   }
 
@@ -69,15 +72,19 @@ export class Issuer {
     for (const duty of Object.values(this.#duties)) duty.start();
   }
 
-  /** A busy region calls this often, so only a new host begins a round. */
-  want(wishes: readonly ScheduledNeed[], shares: Shares): void {
-    const known = new Set(this.#wishes.map(({ host }) => host));
-    this.#wishes = wishes;
-    this.#shares = shares;
+  /**
+   * Replaces the hosts that need certificates. A busy region causes many calls, so only a new host that is due starts a
+   * round at once.
+   */
+  setDemands(demands: readonly CertificateDemand[], quotas: OrderQuotas): void {
+    const known = new Set(this.#demands.map(({ host }) => host));
+    this.#demands = demands;
+    this.#quotas = quotas;
     const nowMs = this.#deps.clock.now();
-    if (wishes.some(({ host, dueMs }) => dueMs <= nowMs && !known.has(host))) this.#duties.order.wake();
+    if (demands.some(({ host, dueMs }) => dueMs <= nowMs && !known.has(host))) this.#duties.order.wake();
   }
 
+  /** Whether a quota holds back the order for a host. */
   isWaiting(host: string): boolean {
     return this.#waiting.has(host);
   }
@@ -85,7 +92,7 @@ export class Issuer {
   async #order(): Promise<void> {
     const { clock, logger, acme, prepare } = this.#deps;
     if (this.#plan().length === 0) return;
-    // An outage of the proxy or of the authority uses up no share.
+    // No order is recorded before this succeeds, so an outage of the proxy or of the authority uses up no quota.
     const session = await acme.open(await prepare());
     const next = this.#plan();
     for (const need of next) {
@@ -94,31 +101,37 @@ export class Issuer {
     }
     if (next.length > 0) logger.info('ordering certificates', { hosts: next.map(({ host }) => host) });
     this.#saveRecent();
-    this.#lookUp(new Set(next.map(({ host }) => host)));
+    this.#startLookups(new Set(next.map(({ host }) => host)));
   }
 
-  #plan(): readonly Need[] {
+  #plan(): readonly CertificateNeed[] {
     const nowMs = this.#deps.clock.now();
-    for (const [host, untilMs] of this.#fresh) if (untilMs <= nowMs) this.#fresh.delete(host);
-    const needs = this.#wishes.filter(
-      ({ host, dueMs, isRenewal }) => dueMs <= nowMs && !(isRenewal && this.#fresh.has(host)),
+    for (const [host, untilMs] of this.#renewNotBeforeMs) if (untilMs <= nowMs) this.#renewNotBeforeMs.delete(host);
+    const needs = this.#demands.filter(
+      ({ host, dueMs, isRenewal }) => dueMs <= nowMs && !(isRenewal && this.#renewNotBeforeMs.has(host)),
     );
-    const { next, waiting } = this.#schedule.plan(needs, this.#shares, nowMs);
+    const { next, waiting } = this.#schedule.plan(needs, this.#quotas, nowMs);
     this.#waiting = new Set(waiting.map(({ host }) => host));
-    for (const [namespace, atMs] of this.#told) if (Math.abs(nowMs - atMs) > REMINDER_MS) this.#told.delete(namespace);
-    for (const { namespace } of waiting) {
-      if (this.#told.has(namespace)) continue;
-      this.#told.set(namespace, nowMs);
-      this.#deps.logger.warn('orders wait, because a namespace has had its part of this hour', {
-        namespace,
-        waiting: waiting.filter((each) => each.namespace === namespace).length,
-        share: this.#shares.get(namespace),
-      });
-    }
+    this.#warnOfWaiting(waiting, nowMs);
     return next;
   }
 
-  async #settle({ host, namespace }: Need, order: Promise<KeyPair>): Promise<void> {
+  #warnOfWaiting(waiting: readonly CertificateNeed[], nowMs: number): void {
+    for (const [namespace, atMs] of this.#warnedAtMs)
+      if (Math.abs(nowMs - atMs) > REMINDER_MS) this.#warnedAtMs.delete(namespace);
+    for (const { namespace } of waiting) {
+      if (this.#warnedAtMs.has(namespace)) continue;
+      this.#warnedAtMs.set(namespace, nowMs);
+      this.#deps.logger.warn('orders wait, because a namespace has had its part of this hour', {
+        namespace,
+        waiting: waiting.filter((each) => each.namespace === namespace).length,
+        share: this.#quotas.get(namespace),
+      });
+    }
+  }
+
+  /** Records the outcome of an order. It never rejects. */
+  async #settle({ host, namespace }: CertificateNeed, order: Promise<KeyPair>): Promise<void> {
     const { clock, loggerOf, onIssued } = this.#deps;
     try {
       const certificate = parseCertificate({
@@ -130,8 +143,8 @@ export class Issuer {
       onIssued(certificate);
       const leftMs = certificate.untilMs - clock.now();
       if (leftMs <= 0) throw new Error('by the clock of this node, the new certificate has expired');
-      this.#fresh.set(host, clock.now() + leftMs / 2);
-      this.#wishes = this.#wishes.filter((each) => each.host !== host);
+      this.#renewNotBeforeMs.set(host, clock.now() + leftMs / 2);
+      this.#demands = this.#demands.filter((each) => each.host !== host);
       this.#schedule.succeed(host);
       this.#saveRecent();
     } catch (error) {
@@ -141,7 +154,7 @@ export class Issuer {
     this.#duties.order.wake();
   }
 
-  /** A full disk must not stop orders. */
+  /** A failure is only logged, because a full disk must not stop orders. */
   #saveRecent(): void {
     try {
       writeState(this.#options.file, this.#schedule.recent);
@@ -150,16 +163,20 @@ export class Issuer {
     }
   }
 
-  /** Each namespace goes through its failing names at its own pace, beginning with those that have waited longest. */
-  #lookUp(only?: ReadonlySet<string>): void {
-    for (const host of this.#lookedUp.keys()) if (!this.#schedule.hasTried(host)) this.#lookedUp.delete(host);
-    const tried = this.#wishes
+  /**
+   * Looks up the hosts whose orders have failed, because a change of their addresses ends their backoff. Each namespace
+   * has its own batch, so slow names delay no other. The hosts that have waited longest come first.
+   * @param only - the hosts to look up instead
+   */
+  #startLookups(only?: ReadonlySet<string>): void {
+    for (const host of this.#lookedUpAtMs.keys()) if (!this.#schedule.hasTried(host)) this.#lookedUpAtMs.delete(host);
+    const tried = this.#demands
       .filter(({ host }) => (only ? only.has(host) : this.#schedule.hasTried(host)))
-      .toSorted((a, b) => (this.#lookedUp.get(a.host) ?? -1) - (this.#lookedUp.get(b.host) ?? -1));
+      .toSorted((a, b) => (this.#lookedUpAtMs.get(a.host) ?? -1) - (this.#lookedUpAtMs.get(b.host) ?? -1));
     const batches = new Map<string, readonly string[]>();
     for (const { host, namespace } of tried) {
       const batch = batches.get(namespace) ?? [];
-      if (batch.length < LOOKUPS && !this.#lookingUp.has(namespace)) batches.set(namespace, [...batch, host]);
+      if (batch.length < MAX_LOOKUPS && !this.#lookingUp.has(namespace)) batches.set(namespace, [...batch, host]);
     }
     for (const [namespace, hosts] of batches) void this.#lookUpAll(namespace, hosts);
   }
@@ -169,7 +186,7 @@ export class Issuer {
     this.#lookingUp.add(namespace);
     for (const host of hosts) {
       const found = await lookUp(host).catch(() => []);
-      this.#lookedUp.set(host, clock.monotonic());
+      this.#lookedUpAtMs.set(host, clock.monotonic());
       this.#schedule.noticeAddresses(
         host,
         found.map(({ address }) => address),

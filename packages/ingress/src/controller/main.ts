@@ -1,4 +1,5 @@
-// The program that `steppe ingress enable` uploads. With the argument `wait`, it ends once the controller is ready.
+// The program that `steppe ingress enable` uploads. It runs the controller. With the argument `wait`, it only waits
+// until the controller is ready, so that a prestart task can hold back the proxy.
 import { createClient } from '@steppe/api/node';
 import { REQUEST_LOG_SOCKET } from '@steppe/domain/internal';
 import { silentLogger, SystemClock, type LogFields, type Logger } from '@steppe/runtime';
@@ -25,7 +26,7 @@ function log(message: string, fields: LogFields = {}): void {
   process.stdout.write(`${new Date(clock.now()).toISOString()} ${message} ${details}\n`);
 }
 
-/** The routes do not depend on it, so a failure is only logged. */
+/** The routes do not depend on the request log, so a failure to start it is only logged. */
 function startRequestLog(logger: Logger): RequestLog {
   const requests = new RequestLog(clock);
   new RequestLogServer(
@@ -38,7 +39,7 @@ function startRequestLog(logger: Logger): RequestLog {
   return requests;
 }
 
-/** Waits up to about two minutes. */
+/** Waits up to about two minutes until the controller serves its catalog. */
 const awaitController = (): Promise<unknown> =>
   retry({ clock, backoff: { baseMs: 20, maxMs: 200 }, maxAttempts: 600 }, () =>
     httpRequest({ socketPath: CATALOG_SOCKET, path: '/v1/services' }, { clock, timeoutMs: 5_000, maxBytes: 1_024 }),

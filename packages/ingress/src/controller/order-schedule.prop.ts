@@ -1,11 +1,16 @@
 import { expect, test } from '@jest/globals';
 import fc from 'fast-check';
-import { OrderSchedule, type Need } from './order-schedule.js';
+import { OrderSchedule, type CertificateNeed } from './order-schedule.js';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1_440 * MINUTE_MS;
 
-const needsOf = (namespace: string, count: number, changes: Partial<Need> = {}, label = ''): Need[] =>
+const needsOf = (
+  namespace: string,
+  count: number,
+  changes: Partial<CertificateNeed> = {},
+  label = '',
+): CertificateNeed[] =>
   Array.from({ length: count }, (_, at) => ({
     host: `${label}${at}.${namespace}`,
     namespace,
@@ -14,20 +19,20 @@ const needsOf = (namespace: string, count: number, changes: Partial<Need> = {}, 
     ...changes,
   }));
 const RENEWAL = { isRenewal: true, untilMs: 30 * DAY_MS };
-const sharesOf = (names: readonly string[], share = 20) => new Map(names.map((name) => [name, share]));
+const quotasOf = (names: readonly string[], quota = 20) => new Map(names.map((name) => [name, quota]));
 
 /** Orders until it is nobody's turn. Each order fails at once, unless its host begins with `good`. */
 function drain(
   schedule: OrderSchedule,
-  needs: readonly Need[],
+  needs: readonly CertificateNeed[],
   minute: number,
-  shares = sharesOf(['a', 'b']),
+  quotas = quotasOf(['a', 'b']),
 ): string[] {
   const nowMs = minute * MINUTE_MS;
   const ordered: string[] = [];
   for (;;) {
     const open = needs.filter(({ host }) => !host.startsWith('good') || !ordered.includes(host));
-    const { next } = schedule.plan(open, shares, nowMs);
+    const { next } = schedule.plan(open, quotas, nowMs);
     if (next.length === 0) return ordered;
     for (const need of next) {
       schedule.begin(need, nowMs);
@@ -68,7 +73,7 @@ test('a name that keeps failing is ordered once a day, and at once when it leads
 });
 
 test('a failed renewal is repeated before its certificate expires, but not before the authority allows it', () => {
-  const [need] = needsOf('a', 1, { isRenewal: true, untilMs: 0.75 * MINUTE_MS }) as [Need];
+  const [need] = needsOf('a', 1, { isRenewal: true, untilMs: 0.75 * MINUTE_MS }) as [CertificateNeed];
   const after = (pauseMs: number) => {
     const schedule = new OrderSchedule([]);
     schedule.begin(need, 0);
@@ -78,7 +83,7 @@ test('a failed renewal is repeated before its certificate expires, but not befor
   expect([after(0), after(MINUTE_MS)]).toEqual([['0.a'], []]);
 });
 
-test('within an hour, new names and restarts get no namespace beyond its share, and leave each its first order', () => {
+test('within an hour, new names and restarts get no namespace beyond its quota, and leave each its first order', () => {
   const names = Array.from({ length: 25 }, (_, at) => `team${at}`);
   const step = fc.tuple(fc.constantFrom(...names), fc.integer({ min: 1, max: 30 }), fc.boolean());
   fc.assert(
@@ -86,7 +91,7 @@ test('within an hour, new names and restarts get no namespace beyond its share, 
       let schedule = new OrderSchedule([]);
       const ordered = steps.flatMap(([name, count, restarts], at) => {
         if (restarts) schedule = new OrderSchedule(schedule.recent);
-        return drain(schedule, needsOf(name, count, {}, `good${at}-`), at, sharesOf(names)).map(() => name);
+        return drain(schedule, needsOf(name, count, {}, `good${at}-`), at, quotasOf(names)).map(() => name);
       });
       const counts = steps.map(([name]) => ordered.filter((each) => each === name).length);
       expect([ordered.length <= 100, counts.filter((count) => count < 1 || count > 20)]).toEqual([true, []]);
@@ -95,14 +100,14 @@ test('within an hour, new names and restarts get no namespace beyond its share, 
   );
 });
 
-test.each([20, 500])('a namespace gets its share of %d, and the rest waits for the next hour', (share) => {
-  const [schedule, needs, shares] = [new OrderSchedule([]), needsOf('a', share + 5), sharesOf(['a', 'b'], share)];
-  expect(drain(schedule, needs, 0, shares)).toHaveLength(share);
-  expect(schedule.plan(needs, shares, 0).waiting).toHaveLength(5);
-  expect(drain(schedule, needs.slice(-5), 61, shares)).toHaveLength(5);
+test.each([20, 500])('a namespace gets its quota of %d, and the rest waits for the next hour', (quota) => {
+  const [schedule, needs, quotas] = [new OrderSchedule([]), needsOf('a', quota + 5), quotasOf(['a', 'b'], quota)];
+  expect(drain(schedule, needs, 0, quotas)).toHaveLength(quota);
+  expect(schedule.plan(needs, quotas, 0).waiting).toHaveLength(5);
+  expect(drain(schedule, needs.slice(-5), 61, quotas)).toHaveLength(5);
 });
 
-test('renewals need no share, and failing orders of any kind leave them their turn', () => {
+test('renewals need no quota, and failing orders of any kind leave them their turn', () => {
   const schedule = new OrderSchedule([]);
   const failing = [...needsOf('a', 50), ...needsOf('b', 50), ...needsOf('b', 150, RENEWAL, 'old')];
   expect(drain(schedule, failing, 0)).toHaveLength(190);
@@ -111,10 +116,10 @@ test('renewals need no share, and failing orders of any kind leave them their tu
 });
 
 test('orders that hang keep neither another namespace waiting, nor a renewal', () => {
-  const [schedule, shares] = [new OrderSchedule([]), sharesOf(['a', 'b'])];
-  for (const need of schedule.plan(needsOf('a', 50), shares, 0).next) schedule.begin(need, 0);
+  const [schedule, quotas] = [new OrderSchedule([]), quotasOf(['a', 'b'])];
+  for (const need of schedule.plan(needsOf('a', 50), quotas, 0).next) schedule.begin(need, 0);
   const needs = [...needsOf('a', 50), ...needsOf('b', 1), ...needsOf('a', 1, RENEWAL, 'old')];
-  expect(schedule.plan(needs, shares, 0).next.map(({ host }) => host)).toEqual(['old0.a', '0.b']);
+  expect(schedule.plan(needs, quotas, 0).next.map(({ host }) => host)).toEqual(['old0.a', '0.b']);
 });
 
 test('a host of two namespaces is ordered once', () => {

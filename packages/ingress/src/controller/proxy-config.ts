@@ -17,7 +17,10 @@ interface ProxyOptions {
   readonly localRanges: readonly string[];
 }
 
-/** For Traefik's file provider: all that does not depend on jobs. It has no text of a tag. */
+/**
+ * The configuration for Traefik's file provider, which has everything that does not depend on jobs. No text of a tag
+ * gets into it, because one mistake makes Traefik reject the whole file.
+ */
 export function proxyConfig(
   { NodeAddresses }: RouteTable,
   { certificates, defaultCertificate, issuerPort, localRanges }: ProxyOptions,
@@ -32,11 +35,11 @@ export function proxyConfig(
         unavailable: { loadBalancer: { passHostHeader: true } },
         issuer: { loadBalancer: { servers: [{ url: `https://127.0.0.1:${issuerPort}` }], serversTransport: 'issuer' } },
       },
-      // Whoever else listens on that port lacks the key.
+      // Traefik trusts only the controller's certificate, so no other program on that port gets the challenges.
       serversTransports: { issuer: { serverName: DEFAULT_NAME, rootCAs: [defaultCertificate.chain] } },
       middlewares: { nodes: { ipAllowList: { sourceRange: [...localRanges, ...nodes] } } },
     },
-    // Without a server, it closes each connection.
+    // A TCP service without servers closes each connection.
     tcp: { services: { unavailable: { loadBalancer: { proxyProtocol: { version: 2 } } } } },
     tls: {
       options: { http1: { alpnProtocols: ['http/1.1'] } },

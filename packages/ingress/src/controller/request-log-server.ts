@@ -1,5 +1,5 @@
-// Traefik exports its access log with OpenTelemetry. Unlike a file or a pipe, that stores no query, which releases before
-// 3.7.3 cannot leave out, and it drops what the controller does not take in time.
+// Traefik exports its access log with OpenTelemetry. A file would store the queries of requests, which releases before
+// 3.7.3 cannot leave out. The exporter stores nothing, and drops what the controller does not take in time.
 import type { Logger } from '@steppe/runtime';
 import { frame } from '@steppe/runtime/grpc/internal';
 import { readBody } from '@steppe/runtime/http/internal';
@@ -12,10 +12,10 @@ import { decodeAccessRecords } from './access-records.js';
 import type { RequestLog } from './request-log.js';
 
 const MAX_BATCH_BYTES = 32 * 2 ** 20;
-/** That of a message of gRPC, whose first byte says whether it is compressed. */
+/** The header of a gRPC message: one byte that says whether it is compressed, and four for its length. */
 const HEADER_BYTES = 5;
 
-/** Takes the records of the proxy on one socket, and answers the node's agent on another. */
+/** Receives the proxy's access log on one socket, and answers the queries of the node's agent on another. */
 export class RequestLogServer {
   readonly #log: RequestLog;
   readonly #exportQueue: number;
@@ -24,7 +24,7 @@ export class RequestLogServer {
   readonly #receiver = createHttp2Server()
     .on('session', (session) => this.#accept(session))
     .on('stream', (stream: ServerHttp2Stream) => void this.#receive(stream));
-  readonly #answerer = createServer(({ url = '' }, response) => {
+  readonly #queryServer = createServer(({ url = '' }, response) => {
     const [status, body] = this.#answer(new URL(url, 'http://controller'));
     response.writeHead(status).end(body);
   });
@@ -39,22 +39,23 @@ export class RequestLogServer {
   async listen(paths: { readonly proxy: string; readonly agent: string }): Promise<void> {
     for (const path of Object.values(paths)) rmSync(path, { force: true });
     await once(this.#receiver.listen(paths.proxy), 'listening');
-    await once(this.#answerer.listen(paths.agent), 'listening');
+    await once(this.#queryServer.listen(paths.agent), 'listening');
   }
 
   close(): void {
     this.#receiver.close();
-    this.#answerer.close().closeAllConnections();
+    this.#queryServer.close().closeAllConnections();
     for (const session of this.#sessions) session.destroy();
   }
 
   #accept(session: ServerHttp2Session): void {
-    // What was lost while the proxy was away is in the period of the figures too.
-    if (this.#log.hasStarted) this.#log.miss();
+    // A new connection means that the proxy was cut off, and may have dropped records meanwhile.
+    if (this.#log.hasStarted) this.#log.recordLoss();
     this.#sessions.add(session.once('close', () => this.#sessions.delete(session)));
   }
 
   async #receive(stream: ServerHttp2Stream): Promise<void> {
+    // A broken stream also fails the read below, which records the loss.
     stream.on('error', () => undefined);
     try {
       const body = await readBody(stream.iterator({ destroyOnReturn: false }), MAX_BATCH_BYTES);
@@ -65,9 +66,9 @@ export class RequestLogServer {
       );
       this.#log.add(records);
       // The proxy drops records only from a full queue, which it then sends as one batch.
-      if (records.length >= this.#exportQueue) this.#log.miss();
+      if (records.length >= this.#exportQueue) this.#log.recordLoss();
     } catch (error) {
-      this.#log.miss();
+      this.#log.recordLoss();
       this.#logger.warn('failed to read requests from the proxy', { error });
     }
     if (stream.destroyed || stream.closed) return;
@@ -76,13 +77,12 @@ export class RequestLogServer {
   }
 
   #answer({ pathname, searchParams }: URL): readonly [status: number, body: string] {
-    // The health check of the ingress is a request too, so a proxy that reports at all has done so.
+    // The ingress's health check is logged too, so even a proxy without visitors reports at once.
     if (!this.#log.hasStarted || this.#sessions.size === 0) return [503, 'the proxy is not reporting its requests'];
-    const [app, after, limit] = ['app', 'after', 'limit'].map((name) => searchParams.get(name) ?? '');
-    const reply =
-      pathname === '/traffic'
-        ? this.#log.traffic(app ?? '')
-        : this.#log.lines(app ?? '', after ?? '', limit ? Number(limit) : Infinity);
+    const app = searchParams.get('app') ?? '';
+    const after = searchParams.get('after') ?? '';
+    const limit = Number(searchParams.get('limit') || Infinity);
+    const reply = pathname === '/traffic' ? this.#log.traffic(app) : this.#log.lines(app, after, limit);
     return reply === undefined ? [404, 'the ingress has no route to this app'] : [200, JSON.stringify(reply)];
   }
 }

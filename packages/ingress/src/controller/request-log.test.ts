@@ -1,9 +1,9 @@
 import { expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/runtime/simulation';
 import { catalogOf } from './catalog.js';
-import { ownerOfRouter } from './ranked-routers.js';
+import { appIdOfRouter } from './ranked-routers.js';
 import { RequestLog } from './request-log.js';
-import { ownerOf, type RouteTable } from './route-table.js';
+import { appIdOf, type RouteTable } from './route-table.js';
 
 type App = RouteTable['Apps'][number];
 
@@ -18,7 +18,7 @@ const [RED, BLUE] = [appOf('red'), appOf('blue')];
 
 const requests = (app: App, count: number, changes = {}) =>
   Array.from({ length: count }, (_, at) => ({
-    router: `r1-${ownerOf(app)}@nomad`,
+    router: `r1-${appIdOf(app)}@nomad`,
     line: { TimeMs: 0, Method: 'GET', Host: 'h', Path: `/${at}`, Status: 200, DurationMs: 10, ...changes },
   }));
 
@@ -31,15 +31,15 @@ function start(apps = [RED, BLUE]) {
 }
 
 test('only the routers of an app have its name, whatever the tags of another job say', () => {
-  const Tags = ['traefik.enable=true', `traefik.http.routers.r1-${ownerOf(RED)}.rule=Host(\`other.test\`)`];
+  const Tags = ['traefik.enable=true', `traefik.http.routers.r1-${appIdOf(RED)}.rule=Host(\`other.test\`)`];
   const Instances = [{ Address: '192.0.2.1', Port: 9, Health: 'passing', Canary: false, JobVersion: 0, Tags }];
   const Services = [{ Namespace: 'red', Name: 'shop', Instances }];
   const { entries } = catalogOf({ Apps: [RED], Services, Grants: [], NodeAddresses: [] }, () => undefined);
   const rules = entries.flatMap((entry) => entry.Tags).filter((tag) => tag.includes('.rule='));
   expect(rules.join()).toContain('(?:other');
-  const ownerOfRule = (text: string) =>
-    ownerOfRouter(`${rules.find((tag) => tag.includes(text))?.split('.')[3]}@nomad`);
-  expect(['(?:shop', 'shop[.]red[.]app', '(?:other'].map(ownerOfRule)).toEqual([ownerOf(RED), ownerOf(RED), '']);
+  const appIdOfRule = (text: string) =>
+    appIdOfRouter(`${rules.find((tag) => tag.includes(text))?.split('.')[3]}@nomad`);
+  expect(['(?:shop', 'shop[.]red[.]app', '(?:other'].map(appIdOfRule)).toEqual([appIdOf(RED), appIdOf(RED), '']);
 });
 
 test('a flood leaves the lines of other apps, and counts in full', () => {
@@ -82,7 +82,7 @@ test('the figures cover five minutes, leave WebSockets out of the latency, and a
     ...requests(RED, 10, { Status: 502, DurationMs: 2_000 }),
     ...requests(RED, 100, { Status: 101, DurationMs: 60_000 }),
   ]);
-  log.miss();
+  log.recordLoss();
   expect(log.traffic('red/shop')).toEqual({
     Requests: 200,
     Failures: 10,

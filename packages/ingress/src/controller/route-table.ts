@@ -10,12 +10,16 @@ const INSTANCE = v.object({
   Canary: v.boolean(),
   JobVersion: v.number(),
   Tags: v.array(v.string()),
-  /** The ports at the address that are allocated to it, or whether all are. The file of an earlier controller may lack both. */
+  /**
+   * The ports at its address that are allocated to the instance. The file of an earlier controller may lack this field
+   * and the next.
+   */
   OwnPorts: v.optional(v.array(v.number())),
+  /** Whether the instance has the address to itself, and so all of its ports. */
   OwnsAddress: v.optional(v.boolean()),
 });
 const SERVICE = v.object({ Namespace: v.string(), Name: v.string(), Instances: v.array(INSTANCE) });
-const TERMS = v.object({
+const NAMESPACE_POLICY = v.object({
   Name: v.string(),
   Domains: v.number(),
   Orders: v.number(),
@@ -28,8 +32,8 @@ export const ROUTE_TABLE = v.object({
   Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()), CreateIndex: v.optional(v.number()) })),
   Services: v.array(SERVICE),
   Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
-  /** The share of each, and what it is trusted with. The file of an earlier controller may have none. */
-  Namespaces: v.optional(v.array(TERMS)),
+  /** The quota and the trust of each namespace. The file of an earlier controller may lack them. */
+  Namespaces: v.optional(v.array(NAMESPACE_POLICY)),
   NodeAddresses: v.array(v.string()),
 });
 
@@ -37,7 +41,8 @@ export type RouteTable = v.InferOutput<typeof ROUTE_TABLE>;
 export type Service = v.InferOutput<typeof SERVICE>;
 export type Instance = v.InferOutput<typeof INSTANCE>;
 
-export const policyIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferOutput<typeof TERMS> =>
+/** The policy of a namespace, or the default one if the table has none. */
+export const policyIn = ({ Namespaces = [] }: RouteTable, Name: string): v.InferOutput<typeof NAMESPACE_POLICY> =>
   Namespaces.find((each) => each.Name === Name) ?? {
     Name,
     Domains: DEFAULT_QUOTA.domains,
@@ -45,14 +50,17 @@ export const policyIn = ({ Namespaces = [] }: RouteTable, Name: string): v.Infer
     Trust: [],
   };
 
-/** Stands for an app in the names of its routers. One that is destroyed and created again is another. */
-export const ownerOf = ({ Namespace, Name, CreateIndex = 0 }: RouteTable['Apps'][number]): string =>
+/** Identifies an app in the names of its routers. An app that is destroyed and created again gets a new ID. */
+export const appIdOf = ({ Namespace, Name, CreateIndex = 0 }: RouteTable['Apps'][number]): string =>
   shortDigest(`${Namespace}/${Name}/${CreateIndex}`);
 
 export const isHealthy = ({ Health }: Instance): boolean => isHealthyService(Health);
 
-/** A changed check makes all instances pending at once. They stay in service until it has a result. */
-export function withRechecked(table: RouteTable, before: RouteTable | undefined): RouteTable {
+/**
+ * A changed health check makes all instances of a service pending at once. This keeps those that were healthy in
+ * service until the check has a result.
+ */
+export function keepPendingInService(table: RouteTable, before: RouteTable | undefined): RouteTable {
   const keyOf = ({ Namespace, Name }: Service, { Address, Port }: Instance): string =>
     `${Namespace} ${Name} ${Address} ${Port}`;
   const served = new Set(

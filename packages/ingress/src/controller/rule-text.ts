@@ -1,17 +1,17 @@
-// Writes rules anew from what was parsed, so that Traefik reads nothing else.
-// They avoid `Host`: for each, Traefik adds a route for TLS, sorts all of those again, and lets it precede all TCP routers.
-import type { Router } from '../tags/confine-tags.js';
-import type { Matcher } from '../tags/rule.js';
+// Writes rules from their parsed form, so that Traefik reads nothing that the parser has not seen. The rules avoid
+// `Host`: for each use of it, Traefik adds a TLS route, sorts all of those again, and lets it precede all TCP routers.
+import type { Router } from '../tags/router.js';
+import type { Hosts, Matcher } from '../tags/rule.js';
 
-type Dialect = Pick<Router, 'protocol' | 'syntax'>;
+type RuleKind = Pick<Router, 'protocol' | 'syntax'>;
 
 const quote = (value: string): string => (/[`\r]/.test(value) ? JSON.stringify(value) : `\`${value}\``);
 const call = (name: string, values: readonly string[]): string => `${name}(${values.map(quote).join()})`;
 
-/** Matches what `Host` or `HostSNI` would match for any of them. */
-export function hostsRule(hosts: readonly string[], { protocol, syntax }: Dialect): string {
+/** A rule that matches what `Host` or `HostSNI` would match for any of the hosts. */
+export function hostsRule(hosts: readonly string[], { protocol, syntax }: RuleKind): string {
   if (syntax === 'v2') return call(protocol === 'tcp' ? 'HostSNI' : 'HostHeader', hosts);
-  // Go joins the common beginnings of neighbours.
+  // Sorting makes the expression smaller, because Go merges the common prefixes of adjacent alternatives.
   const patterns = hosts.toSorted().map((host) =>
     host
       .toLowerCase()
@@ -23,8 +23,8 @@ export function hostsRule(hosts: readonly string[], { protocol, syntax }: Dialec
 
 const escape = (character: string): string => (/[ -~]/.test(character) ? `\\${character}` : '_');
 
-/** @param hosts - the only ones that it may match */
-export function ruleText(router: Router, hosts: readonly string[] | 'any'): string {
+/** The text of a router's rule, restricted to the given hosts. */
+export function ruleText(router: Router, hosts: Hosts): string {
   const { parts } = router.rule;
   const textOf = ({ name, values }: Matcher): string =>
     name === 'Host' ? hostsRule(values, router) : call(name, values);
@@ -32,6 +32,6 @@ export function ruleText(router: Router, hosts: readonly string[] | 'any'): stri
   const [first] = parts;
   const beginsWithHost = typeof first === 'object' && first.name === 'Host' && !parts.includes('||');
   if (hosts === 'any' || (beginsWithHost && first.values.join() === hosts.join())) return own;
-  // With the hosts first, the requests of others never reach the rest.
+  // The hosts come first, so that the rest of the rule is never evaluated for the requests of other namespaces.
   return parts.length === 0 ? hostsRule(hosts, router) : `${hostsRule(hosts, router)} && (${own})`;
 }

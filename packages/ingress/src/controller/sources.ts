@@ -1,13 +1,16 @@
-import { enablesTraefik } from '@steppe/domain/internal';
 // Chooses the instances that get requests, and reads their tags.
+import { enablesTraefik } from '@steppe/domain/internal';
 import { groupBy, LRUCache } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import { shortDigest } from '../certificate-paths.js';
 import { isSticky } from '../tags/app-tags.js';
 import { confineTags, type ConfinedTags } from '../tags/confine-tags.js';
-import { fieldsAtInstance, isTrusted, type Definition } from '../tags/definition.js';
+import { fieldsAtInstance, type Definition } from '../tags/definition.js';
+import { isTrusted } from '../tags/scope.js';
 import { isHealthy, type Instance, type RouteTable, type Service } from './route-table.js';
 
+const MAX_PORT = 65_535;
+/** Caches the digests of namespaces, which every name needs at every change of the routes. */
 const PREFIXES = new LRUCache<string, string>({ max: 1_000 });
 
 /** An instance behind a service of Traefik. */
@@ -19,6 +22,7 @@ export interface Server extends Pick<Instance, 'Address' | 'Port'> {
 /** The instances of a service that have the same tags. */
 export interface Source extends Omit<ConfinedTags, 'notes'> {
   readonly servers: readonly Server[];
+  /** Whether any of the instances is healthy. */
   readonly isUp: boolean;
   readonly app: (RouteTable['Apps'][number] & { readonly isSticky: boolean }) | undefined;
   readonly warn: (problem: string) => void;
@@ -29,14 +33,20 @@ interface SourceContext {
   readonly warn: (problem: string) => void;
 }
 
-/** Traefik replaces all separators in some names with hyphens, so the namespace itself would be ambiguous. */
+/**
+ * Prefixes a name with a digest of its namespace. The namespace itself would be ambiguous, because Traefik replaces the
+ * separators in some names with hyphens.
+ */
 function qualified(namespace: string, name: string): string {
   const prefix = PREFIXES.get(namespace) ?? shortDigest(namespace);
   PREFIXES.set(namespace, prefix);
   return `${prefix}-${/^[\w-]*$/.test(name) ? name : `~${shortDigest(name)}`}`;
 }
 
-/** All its instances get the tags of the newest, because Traefik drops whatever they define differently. */
+/**
+ * All instances of an app get the tags of the newest, because Traefik drops whatever they define differently. Canaries
+ * get requests only if no other instance is healthy.
+ */
 export function sourceOfApp(app: RouteTable['Apps'][number], context: SourceContext): Source {
   const healthy = app.Instances.filter(isHealthy);
   const instances = healthy.every(({ Canary }) => Canary) ? healthy : healthy.filter(({ Canary }) => !Canary);
@@ -45,7 +55,10 @@ export function sourceOfApp(app: RouteTable['Apps'][number], context: SourceCont
   return { ...readSource(app, { tags, instances, isApp: true }, context), app: { ...app, isSticky: isSticky(tags) } };
 }
 
-/** Without a healthy instance, its rules answer 503, and its middlewares remain for the routers of others. */
+/**
+ * Groups the instances of a service by their tags. If none is healthy, the service's rules answer 503, and its
+ * middlewares remain for the routers of other services.
+ */
 export function sourcesOfService(service: Service, context: SourceContext): readonly Source[] {
   const enabled = service.Instances.filter(({ Tags }) => enablesTraefik(Tags));
   const healthy = enabled.filter(isHealthy);
@@ -67,7 +80,9 @@ export function sourcesOfService(service: Service, context: SourceContext): read
   });
 }
 
-/** A canary decides nothing for the others before it is promoted. */
+/**
+ * Ranks instances by their newest job version. Canaries rank last, so their tags affect no others before a promotion.
+ */
 const rankOf = (instances: readonly Instance[]): number =>
   instances.reduce((best, { Canary, JobVersion }) => Math.max(best, Canary ? -1 : JobVersion), -1);
 
@@ -85,8 +100,8 @@ function readSource(
       instances.flatMap((instance) => {
         const fields = fieldsAtInstance(definition, (port) => owns(instance, port ?? instance.Port), warn);
         const { Address, Port } = instance;
-        // Traefik could read no instance of any namespace beside a port that is no integer.
-        const isValid = Address !== '' && Port === (Port & 0xff_ff);
+        // One invalid port would make Traefik fail to decode the whole catalog, for all namespaces.
+        const isValid = Address !== '' && Number.isInteger(Port) && Port >= 0 && Port <= MAX_PORT;
         const hasPort = Port > 0 || isTrusted(context) || definition.fields.has('loadbalancer.server.port');
         return fields !== undefined && isValid && hasPort ? [{ Address, Port, definition, fields }] : [];
       }),

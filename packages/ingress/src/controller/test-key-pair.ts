@@ -1,6 +1,6 @@
 import { createCa, createCertificateRequest, createKey, issueCertificate } from '@steppe/certificates';
 
-/** A certificate for a host, with its key. */
+/** Creates a certificate and its key for tests, signed by a CA of its own. */
 export async function createKeyPair(
   host: string,
   nowMs: number,

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { chooseCertificates, dueTimes } from './certificates.js';
+import { chooseCertificates, dueTimes } from './certificate-choice.js';
 
 const NOW = { authority: 'now', nowMs: 100 };
 const certificate = (changes: object) => ({

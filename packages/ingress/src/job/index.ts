@@ -12,13 +12,12 @@ export {
   type IngressSettings,
   type NewSettings,
 } from './settings.js';
+export { parseAcmeAccount, parseAcmeStorage } from './acme-storage.js';
+export { chooseCertificates } from './certificate-choice.js';
 export {
   accountPath,
   authorityOf,
-  chooseCertificates,
   listCertificates,
-  parseAcmeAccount,
-  parseAcmeStorage,
   parseCertificate,
   storeAccount,
   storeCertificate,

@@ -1,3 +1,4 @@
+// The command line and the environment with which the ingress runs Traefik.
 import { ACCESS_LOG_SOCKET, CATALOG_SOCKET, PRIVATE_PORT, PROXY_FILE } from './layout.js';
 import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './settings.js';
 
@@ -6,8 +7,9 @@ const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--provi
 const LOGGED_FIELDS = ['RouterName', 'RequestMethod', 'RequestHost', 'RequestPath', 'DownstreamStatus', 'Duration'];
 
 /**
- * The records of the access log that a proxy with this many MiB holds back at most. It sends them all at once. With its
- * copies, the longest takes about a MiB.
+ * The most records of the access log that the proxy queues for export. It sends them all at once, and with its copies
+ * the largest record takes about 1 MiB. The proxy keeps 128 MiB for its other work.
+ * @param memory - the memory of the proxy, in MiB
  */
 export const exportQueueOf = (memory: number): number => Math.min(1_024, Math.max(32, memory - 128));
 
@@ -26,9 +28,9 @@ const requestLogArguments = (queue: number): readonly string[] => [
   ...['web', 'websecure', 'private'].map((name) => `--entryPoints.${name}.http.maxHeaderBytes=16384`),
 ];
 
-/** Those of OpenTelemetry's exporter, in milliseconds and records. */
+/** The environment variables of OpenTelemetry's exporter. Times are in milliseconds, and sizes in records. */
 export const requestLogVariables = (queue: number): Record<string, string> => ({
-  // Only a queue that fills between two exports counts as a loss, so a short one is sent more often.
+  // Records are lost only if the queue fills between two exports, so a short queue is exported more often.
   OTEL_BLRP_SCHEDULE_DELAY: `${Math.max(5, Math.floor(queue / 20))}`,
   OTEL_BLRP_EXPORT_TIMEOUT: '2000',
   OTEL_BLRP_MAX_QUEUE_SIZE: `${queue}`,
@@ -41,7 +43,7 @@ export const requestLogVariables = (queue: number): Record<string, string> => ({
 
 export function proxyArguments(settings: IngressSettings, memory: number): readonly string[] {
   const { readTimeout = DEFAULT_READ_TIMEOUT, responseTimeout = '0', trustedProxies = [] } = settings;
-  // Otherwise Traefik turns each into `&`.
+  // Without this option, Traefik turns each semicolon in a query into `&`.
   const keepSemicolons = (name: string): string => `--entryPoints.${name}.http.encodeQuerySemicolons=true`;
   const entryPoint = (name: string, port: number): readonly string[] => [
     `--entryPoints.${name}.address=:${port}`,
@@ -59,7 +61,7 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
       ? []
       : [`--entryPoints.websecure.forwardedHeaders.trustedIPs=${trustedProxies.join()}`]),
     `--serversTransport.forwardingTimeouts.responseHeaderTimeout=${responseTimeout}`,
-    // Then a request for an instance on a lost node goes to another.
+    // With a short timeout, a request for an instance on a lost node soon goes to another instance.
     '--serversTransport.forwardingTimeouts.dialTimeout=5s',
     // Node.js closes an idle connection after 5 seconds, which would fail a request that is just being sent.
     '--serversTransport.forwardingTimeouts.idleConnTimeout=4s',
@@ -67,12 +69,12 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     '--providers.nomad.watch=true',
     // After a stream of events has ended, Traefik would list the services without a pause.
     '--providers.nomad.throttleDuration=50ms',
-    // The route of challenges comes first.
+    // The lowest priority lets the router for ACME challenges precede the redirect.
     '--entryPoints.web.http.redirections.entryPoint.priority=1',
     '--entryPoints.websecure.http.tls=true',
     ...entryPoint('private', PRIVATE_PORT),
     '--entryPoints.private.http.middlewares=nodes@file',
-    // So busy callers look up the name again, and follow a move before the old ingress stops.
+    // Short connections make busy callers look up the name again, so they follow a move before the old ingress stops.
     '--entryPoints.private.transport.keepAliveMaxTime=1s',
     '--ping.manualRouting=true',
     `--providers.file.filename=${PROXY_FILE}`,

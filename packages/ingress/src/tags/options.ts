@@ -1,82 +1,33 @@
-// The options of Traefik 3.7 that a job may set. Whatever is not listed here names a file, a plugin, a transport or an address.
-import { parseDuration } from '@steppe/domain/internal';
-import { MAX_REGEXP_SIZE, measureRegexp } from './regexp-size.js';
-
-const KIB = 1_024;
-const MIB = KIB * KIB;
-const MAX_TEXT = 64 * KIB;
-const MAX_BCRYPT_COST = 12;
-
-/** With `instead`, Traefik gets that value, or none if it is empty. Otherwise the whole service or middleware is left out. */
-export interface Objection {
-  readonly reason: string;
-  readonly instead?: string;
-}
-type Check = (value: string) => Objection | undefined;
-
-const must =
-  (holds: (value: string) => boolean, what: string): Check =>
-  (value) =>
-    holds(value) ? undefined : { reason: `must be ${what}` };
-const matching = (pattern: RegExp, what: string): Check => must((value) => pattern.test(value), what);
-export const itemsOf = (list: string): readonly string[] =>
-  list === '' ? [] : list.split(',').map((each) => each.trim());
-const eachItem =
-  (check: Check): Check =>
-  (list) =>
-    itemsOf(list).map(check).find(Boolean);
-
-const text = must((value) => value.length <= MAX_TEXT, `at most ${MAX_TEXT} characters`);
-const flag = matching(/^(?:[01tfTF]|true|false|True|False|TRUE|FALSE)$/, 'true or false');
-const integer = matching(/^[+-]?\d{1,18}$/, 'an integer');
-const status = matching(/^(?:0|[2-5]\d\d)$/, 'a status from 200 to 599');
-const statuses = eachItem(matching(/^\d{1,3}(?:-\d{1,3})?$/, 'statuses, or ranges of them'));
-const port = matching(/^\d{1,5}$/, 'a port');
-const scheme = matching(/^(?:https?|h2c|)$/i, 'http, https or h2c');
-const expression = must((value) => value.length <= KIB, `at most ${KIB} characters`);
-const regexp = must((value) => measureRegexp(value).size <= MAX_REGEXP_SIZE, 'a smaller, valid regular expression');
-/** Traefik takes whatever else for the name of a file. */
-const pem = matching(/^-----BEGIN [^\n]{1,40}\n/, 'PEM text, and not the name of a file');
-
-const atMost =
-  (most: number, isZeroUnlimited = false): Check =>
-  (value) => {
-    const isWithin = Number(value) >= (isZeroUnlimited ? 1 : 0) && Number(value) <= most;
-    return integer(value) ?? (isWithin ? undefined : { reason: `is limited to ${most}`, instead: `${most}` });
-  };
-
-const msOf = (value: string): number =>
-  /^[+-]?\d{1,9}$/.test(value) ? Number(value) * 1_000 : (parseDuration(value.slice(0, 100)) ?? Number.NaN) / 1e6;
-const duration = must((value) => value.length < 100 && !Number.isNaN(msOf(value)), 'a duration');
-const atLeast =
-  (least: string): Check =>
-  (value) =>
-    duration(value) ??
-    (msOf(value) > 0 && msOf(value) < msOf(least) ? { reason: `is raised to ${least}`, instead: least } : undefined);
-
-const ignored =
-  (reason: string): Check =>
-  () => ({ reason: `has no effect, because ${reason}`, instead: '' });
-
-/** A template may leave a value empty, which Traefik takes for none. */
-const unlessEmpty =
-  (check: Check): Check =>
-  (value) =>
-    (value === '' ? ignored('it is empty') : check)(value);
-
-/** Traefik panics without a user, and each step of bcrypt's cost doubles the time for a request. */
-const users: Check = (list) =>
-  text(list) ??
-  eachItem(
-    must(
-      (user) => /^[^:]*:./.test(user) && (!user.includes(':$2') || bcryptCostOf(user) <= MAX_BCRYPT_COST),
-      `users with hashes, and bcrypt may have a cost of at most ${MAX_BCRYPT_COST}`,
-    ),
-  )(list || ',');
-const bcryptCostOf = (user: string): number => Number(/^[^:]*:\$2[a-z]?\$(\d\d)\$/.exec(user)?.[1]);
+// The allow list of the options of Traefik 3.7 that an untrusted namespace may set. The options that are not listed
+// name a file, a plugin, a transport or an address.
+import {
+  atLeast,
+  atMost,
+  duration,
+  eachItem,
+  expression,
+  flag,
+  ignored,
+  integer,
+  KIB,
+  matching,
+  MIB,
+  pem,
+  port,
+  regexp,
+  scheme,
+  status,
+  statuses,
+  text,
+  unlessEmpty,
+  users,
+  type Check,
+} from './option-checks.js';
 
 type Table = readonly (readonly [field: string, check: Check])[];
+/** Assigns one check to several fields, whose names are separated by white space. */
 const all = (check: Check, names: string): Table => names.split(/\s+/).map((name) => [name, check]);
+/** Puts the fields of tables below a common prefix. */
 const below = (prefix: string, ...tables: readonly Table[]): Table =>
   tables.flat().map(([name, check]) => [`${prefix}.${name}`, check]);
 
@@ -92,7 +43,7 @@ const HTTP_MIDDLEWARES = [
   below('basicauth', LOGIN),
   below(
     'buffering',
-    all(atMost(KIB * MIB, true), 'maxrequestbodybytes maxresponsebodybytes'),
+    all(atMost(KIB * MIB, { isZeroUnlimited: true }), 'maxrequestbodybytes maxresponsebodybytes'),
     all(atMost(2 * MIB), 'memrequestbodybytes memresponsebodybytes'),
     all(expression, 'retryexpression'),
   ),
@@ -200,9 +151,9 @@ const HTTP_BALANCER = [
     all(port, 'port'),
     all(integer, 'status'),
     all(matching(/^(?!\/\/|[^/?]*:)/, 'a path'), 'path'),
-    // An instance could send the check anywhere.
+    // With a redirect, an instance could send the health check to any address.
     all(
-      (value) => (/^[0f]/i.test(value) ? flag(value) : { reason: 'is always false', instead: 'false' }),
+      (value) => (/^[0f]/i.test(value) ? flag(value) : { reason: 'is always false', replacement: 'false' }),
       'followredirects',
     ),
   ),
@@ -236,18 +187,24 @@ const OPTIONS = new Map([
   ...below('tcp.services.loadbalancer', ...TCP_BALANCER),
 ]);
 
-/** @param option - the key of a tag in lower case, without `traefik.` and the name. A header or status at its end is any. */
+/**
+ * The check for an option; `undefined` if it is not allowed. A `*` in the table matches any header name or status.
+ * @param option - the key of a tag in lower case, without `traefik.` and the name of its block
+ */
 export const checkOf = (option: string): Check | undefined =>
   /[[\]]/.test(option)
     ? undefined
     : (OPTIONS.get(option) ?? OPTIONS.get(option.replace(/\.[\w!#$%&'*+^`|~-]{1,256}$/, '.*')));
 
-/** Where Traefik's own defaults have no bound, or lead to other addresses. Each applies if its parent has any field. */
+/**
+ * Replaces the defaults of Traefik that have no limit or can lead to other addresses. An entry applies if the tags set
+ * any field below its parent.
+ */
 export const SAFE_DEFAULTS: readonly (readonly [parent: string, field: string, value: string])[] = [
   ['buffering.', 'maxrequestbodybytes', `${KIB * MIB}`],
   ['buffering.', 'maxresponsebodybytes', `${KIB * MIB}`],
   ['forwardauth.', 'maxbodysize', `${MIB}`],
-  // Traefik allocates this much for each request.
+  // Traefik allocates a buffer of this size for each request.
   ['forwardauth.', 'maxresponsebodysize', `${256 * KIB}`],
   ['loadbalancer.healthcheck.', 'followredirects', 'false'],
 ];

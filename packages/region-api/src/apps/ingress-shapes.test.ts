@@ -110,7 +110,7 @@ test('an app gets a domain when its owner in another namespace is gone', async (
   expect(shapes.encodeIngress((name) => name === 'b')).toMatchObject({ Domains: [{ Taken: false }] });
 });
 
-test('a namespace learns what is left out, until its share is raised', async () => {
+test('a namespace learns what is left out, until its quota is raised', async () => {
   await deploy('a', 'app', [rule('one'), rule('two')]);
   await run('a', 'web', [rule('web')]);
   await run('b', 'other', [rule('x'), rule('y')]);

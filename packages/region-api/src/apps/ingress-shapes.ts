@@ -21,6 +21,7 @@ import {
 import type { StateReader, StateStore } from '@steppe/state';
 import { ALLOCATIONS, APPS, jobKey, NODES, SERVICE_INSTANCES, serviceKey } from '@steppe/state/internal';
 import { JsonSnapshot } from '@steppe/values';
+import { groupBy } from '@steppe/values/internal';
 import { NamespaceCache } from './namespace-cache.js';
 import { findIngressNode, outerAddressOf, routedAddress } from './outer-routes.js';
 import { encodeOwnPorts } from './own-ports.js';
@@ -62,7 +63,7 @@ export class IngressShapes {
       HasController,
       Namespaces,
       RequestLog: { AllocID: (Enabled && serving?.allocId) || '', Enabled },
-      Shares: Namespaces.map((name) => this.#routes.get(name).share),
+      Shares: Namespaces.map((name) => this.#routes.get(name).quota),
       ...(Uncertified !== undefined && { Uncertified }),
     };
   }
@@ -164,7 +165,7 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
   return {
     apps: apps.map((each) => new JsonSnapshot(each)),
     services: services.map((each) => new JsonSnapshot(each)),
-    share: { LeftOut: encodeLeftOut(kept), Limit: encodeUse(limit), Namespace, Use: encodeUse(kept.use) },
+    quota: { LeftOut: encodeLeftOut(kept), Limit: encodeUsage(limit), Namespace, Use: encodeUsage(kept.usage) },
     rivals: owners.consulted,
     nodeIds: new Set([
       ingress?.id ?? '',
@@ -176,12 +177,7 @@ function encodeNamespace(reader: StateReader, Namespace: string) {
 function groupByService(
   instances: readonly RoutedInstance[],
 ): readonly (readonly [string, readonly RoutedInstance[]])[] {
-  const groups = new Map<string, RoutedInstance[]>();
-  for (const each of instances) {
-    const group = groups.get(each.row.serviceName);
-    if (group === undefined) groups.set(each.row.serviceName, [each]);
-    else group.push(each);
-  }
+  const groups = groupBy(instances, ({ row }) => row.serviceName);
   return [...groups].toSorted(([a], [b]) => compare(a, b));
 }
 
@@ -211,7 +207,7 @@ function encodeInstances(
     }));
 }
 
-const encodeUse = ({ bytes, domains, routes }: KeptRoutes['use']): object => ({
+const encodeUsage = ({ bytes, domains, routes }: KeptRoutes['usage']): object => ({
   Bytes: bytes,
   Domains: domains,
   Routes: routes,

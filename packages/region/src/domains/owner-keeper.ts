@@ -4,18 +4,19 @@ import { JOB_VERSIONS } from '@steppe/state';
 import { APPS, DOMAIN_OWNERS, jobKey } from '@steppe/state/internal';
 import { CommitDuty, type CommitDutyDeps } from '../apps/commit-duty.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
-import { DomainOwners, readClaim, recordOwners } from './domain-owners.js';
+import { readClaim } from './app-claims.js';
+import { DomainOwners, recordOwners } from './domain-owners.js';
 
 const INGRESS_VERSIONS = `${jobKey(INGRESS_JOB)} `;
 
 /**
- * On the leader, records the owners of domains and deletes the rows that no longer count, in transactions of its own. A server of
- * 0.5.0 would do all of that in the next write of any app.
+ * A duty of the leader that records the owners of domains, and deletes the rows of domains that no app claims. It uses
+ * transactions of its own, so that the write of an app does not pay for the domains of others.
  */
 export class OwnerKeeper extends CommitDuty implements Startable {
   readonly name = 'steppe.owner-keeper';
   readonly #deps: CommitDutyDeps;
-  /** The keys of apps. */
+  /** The keys of the apps whose domains have yet to be recorded. */
   readonly #waiting = new Set<string>();
   #hasScanned = false;
 
@@ -43,9 +44,9 @@ export class OwnerKeeper extends CommitDuty implements Startable {
       const snapshot = state.snapshot();
       for (const row of [...snapshot.range(APPS), ...snapshot.range(DOMAIN_OWNERS)]) this.#waiting.add(jobKey(row));
     }
-    const turns = new TimeSlicer(clock);
+    const slicer = new TimeSlicer(clock);
     for (const key of this.#waiting) {
-      if (turns.isOver) await turns.next();
+      if (slicer.isOver) await slicer.next();
       if (signal.aborted) break;
       this.#waiting.delete(key);
       try {

@@ -2,10 +2,10 @@ import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { JOB_WIRE, NAMESPACE_WIRE } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { NAMESPACES } from '@steppe/state/internal';
-import { usageLimitOf, namespacePolicyOf } from '#ingress';
+import { namespacePolicyOf, usageLimitOf } from '#ingress';
 import { putServices } from '../services/service-writes.js';
 import { AppRegion, serviceJob, USER } from '../testing/app-region.js';
-import { readIngressPolicy } from './domain-owners.js';
+import { readIngressPolicy } from './ingress-policy.js';
 import { selectWithinQuota } from './kept-routes.js';
 
 let region: AppRegion;
@@ -19,8 +19,8 @@ beforeEach(async () => {
 });
 afterEach(() => region.stop());
 
-function serve(share: object) {
-  const settings = { namespaces: ['default', 'b'], terms: [{ namespace: 'default', ...share }] };
+function serve(quota: object) {
+  const settings = { namespaces: ['default', 'b'], terms: [{ namespace: 'default', ...quota }] };
   const meta = { steppe_ingress: JSON.stringify(settings) };
   return region.jobs.register({ ...serviceJob('x', { count: 0 }), ...INGRESS_JOB, meta }, USER);
 }
@@ -66,7 +66,7 @@ function routed() {
 }
 
 describe('a write', () => {
-  test('is refused with the use, the share and its flag, but not in another namespace', async () => {
+  test('is refused with the usage, the quota and its flag, but not in another namespace', async () => {
     await serve({ domains: 3 });
     await deploy('shop', ['a', 'b']);
     await region.stopJob('shop');
@@ -101,7 +101,7 @@ describe('a write', () => {
     await submit('shop', routers('a', 5), { job: { Namespace: INGRESS_JOB.namespace } });
   });
 
-  test('may return to the version that serves, beyond the share', async () => {
+  test('may return to the version that serves, beyond the quota', async () => {
     await deploy('shop', ['a', 'b']);
     await deploy('shop', ['a'], { Count: 1, Update: { MaxParallel: 1 } });
     await serve({ domains: 1 });
@@ -197,7 +197,7 @@ describe('what is left out opens nothing:', () => {
   test.each([
     ['blocks', [ADMIN, PRIORITY, 'traefik.http.routers.admin.service=noop@internal'], 'blog shop', [[ADMIN, PRIORITY]]],
     ['guards a host that nothing serves', guard('Host(`other.test`)'), 'blog shop', []],
-    ['exceeds a quarter of the share', guard('Host(`shop.test`)'), 'blog', []],
+    ['exceeds a quarter of the quota', guard('Host(`shop.test`)'), 'blog', []],
     ['cannot answer 503', TCP, 'blog', []],
     ['negates its host', guard('!Host(`other.test`)'), '', []],
     ['has an alternative without a host', guard('Host(`other.test`) || Method(`GET`)'), '', []],

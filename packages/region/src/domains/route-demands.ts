@@ -1,60 +1,54 @@
-// What the jobs of a namespace ask of the ingress: by their specifications, and by the instances that they have.
-import type { Allocation, Job, TaskGroup } from '@steppe/domain';
-import { isLaunchedOnly, isTraefikTag, servicesOfGroup, type StoredService } from '@steppe/domain/internal';
-import { isAppService } from '@steppe/domain/apps/internal';
+// What the jobs of a namespace demand of the ingress, by their specifications and by the instances that they have.
+import type { Allocation, Job } from '@steppe/domain';
+import { isTraefikTag, type StoredService } from '@steppe/domain/internal';
 import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
 import { ALLOCATIONS, jobKey, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
 import {
   appItem,
-  combineUsage,
   domainItem,
   instanceItem,
-  NO_USAGE,
   routedAppTags,
   UsageCounter,
-  type QuotaUsage,
   type QuotaItem,
+  type QuotaUsage,
 } from '#ingress';
-import { domainsOf, findJob, findServing, readClaim, type Claim } from './domain-owners.js';
+import { findServing, readClaim, type Claim } from './app-claims.js';
+import { appTagsOf, countPorts, declaredUsageOf, largestUsage, type DeclaredUsage } from './declared-usage.js';
+import { findJob } from './find-job.js';
 
 export interface RoutedInstance {
   readonly row: StoredService;
   /** Whether it belongs to the service of an app. */
   readonly isApp: boolean;
-  /** As the table has them. */
+  /** The tags that the route table has for it. */
   readonly tags: readonly string[];
-  readonly part: QuotaItem;
+  readonly item: QuotaItem;
 }
 
-interface Declared {
-  /** With one instance of each service. */
-  readonly least: QuotaUsage;
-  readonly full: QuotaUsage;
-}
-
-export interface Demand extends Declared {
+/** What one job demands of the ingress. */
+export interface Demand extends DeclaredUsage {
   readonly id: string;
   readonly createIndex: number;
-  /** Set for an app that the table lists. */
+  /** The job's claim, if the route table lists it as an app. */
   readonly claim: Claim | undefined;
   readonly instances: readonly RoutedInstance[];
-  /** What it takes now. */
+  /** What its instances and domains use now. */
   readonly actual: QuotaUsage;
 }
 
-/** The oldest job comes first. */
+/** The demands of the routed jobs of a namespace, the oldest job first. */
 export function readDemands(reader: StateReader, namespace: string): readonly Demand[] {
   const ids = new Set<string>();
   for (const { id } of reader.find(JOB_VERSIONS, 'routed', namespace)) ids.add(id);
-  // Interpolation can make a tag for Traefik.
+  // Instances count too, because interpolation can create a tag for Traefik that the job does not show.
   for (const { jobId } of reader.find(SERVICE_INSTANCES, 'routed', namespace)) ids.add(jobId);
   return Array.from(ids, (id) => readDemand(reader, namespace, id)).toSorted((a, b) => a.createIndex - b.createIndex);
 }
 
-/** What counts against the share: the larger of what a job takes and what it will take. */
-export const usageOf = ({ full, actual }: Demand): QuotaUsage => combineUsage(full, actual, Math.max);
+/** What a job counts against the quota: the larger of what it uses now and what it declares. */
+export const usageOf = ({ full, actual }: Demand): QuotaUsage => largestUsage([full, actual]);
 
-/** By the row of the job, with the rows from which each was made. */
+/** Caches each demand by the row of its job, together with the rows from which it was computed. */
 const demands = new WeakMap<object, { readonly inputs: readonly unknown[]; readonly demand: Demand }>();
 
 function readDemand(reader: StateReader, namespace: string, id: string): Demand {
@@ -80,26 +74,20 @@ function readDemand(reader: StateReader, namespace: string, id: string): Demand 
     claim && findServing(reader, claim.job),
     ...instances.map((each) => versionOf(each.row)),
   ]);
-  const declared = [...versions].flatMap((each) => (each === undefined ? [] : declaredBy(each)));
+  const declared = [...versions].flatMap((each) => (each === undefined ? [] : declaredUsageOf(each)));
   const listed = isListed ? [appItem(id), ...Array.from(claim.domains, domainItem)] : [];
   const demand = {
     id,
     createIndex: row?.createIndex ?? Number.MAX_SAFE_INTEGER,
     claim: isListed ? claim : undefined,
     instances,
-    least: largest(declared.map(({ least }) => least)),
-    full: largest(declared.map(({ full }) => full)),
-    actual: new UsageCounter([...listed, ...instances.map(({ part }) => part)]).use,
+    minimal: largestUsage(declared.map(({ minimal }) => minimal)),
+    full: largestUsage(declared.map(({ full }) => full)),
+    actual: new UsageCounter([...listed, ...instances.map(({ item }) => item)]).usage,
   };
   if (row !== undefined) demands.set(row, { inputs, demand });
   return demand;
 }
-
-const largest = (all: readonly QuotaUsage[]): QuotaUsage =>
-  all.reduce((a, b) => combineUsage(a, b, Math.max), NO_USAGE);
-
-const appTagsOf = (app: Job | undefined): readonly string[] | undefined =>
-  app?.taskGroups.flatMap(({ services }) => services).find(({ name }) => name === app.id)?.tags;
 
 const routedInstances = new WeakMap<StoredService, RoutedInstance>();
 
@@ -111,7 +99,8 @@ function routedInstance(
 ): RoutedInstance {
   const known = routedInstances.get(row);
   if (known?.isApp === isApp) return known;
-  // The canary of an app has only this tag, also for a moment after its promotion.
+  // The canary of an app has only the tag `canary`, until a moment after its promotion. It gets the tags of its
+  // version.
   const given = isApp && row.tags.join() === 'canary' ? (appTagsOf(version) ?? []) : row.tags;
   const tags = isApp ? routedAppTags(given) : given;
   const group = version?.taskGroups.find(({ name }) => name === allocation?.taskGroup);
@@ -120,45 +109,8 @@ function routedInstance(
     row,
     isApp,
     tags,
-    part: instanceItem({ name: row.serviceName, address: row.address, tags, ports, isApp }),
+    item: instanceItem({ name: row.serviceName, address: row.address, tags, ports, isApp }),
   };
   routedInstances.set(row, instance);
   return instance;
-}
-
-const countPorts = ({ networks, tasks }: TaskGroup): number =>
-  [...networks, ...tasks.flatMap(({ resources }) => resources?.networks ?? [])].reduce(
-    (sum, { dynamicPorts, reservedPorts }) => sum + dynamicPorts.length + reservedPorts.length,
-    0,
-  );
-
-const declarations = new WeakMap<Job, Declared>();
-
-/** What a version takes once it runs, as far as that is known before its tags are interpolated. */
-export function declaredBy(job: Job): Declared {
-  const known = declarations.get(job);
-  if (known !== undefined) return known;
-  const isApp = isAppService(job);
-  const domains = isApp ? domainsOf(job) : [];
-  const isListed = isApp && (domains.length > 0 || appTagsOf(job) !== undefined);
-  const listed = isListed ? [appItem(job.id), ...domains.map(domainItem)] : [];
-  const groups = job.stop || isLaunchedOnly(job) ? [] : job.taskGroups.filter(({ count }) => count !== 0);
-  const tally = (countOf: (group: TaskGroup) => number, isCanary: boolean): QuotaUsage => {
-    const parts = groups.flatMap((group) =>
-      servicesOfGroup(group).flatMap(({ name, address, tags, canaryTags }) => {
-        const isOwn = isListed && name === job.id;
-        const given = isCanary && canaryTags.length > 0 ? canaryTags : tags;
-        if (countOf(group) === 0 || (!isOwn && !given.some(isTraefikTag))) return [];
-        const part = instanceItem({ name, address, tags: given, ports: countPorts(group), isApp: isOwn });
-        return { ...part, bytes: part.bytes * countOf(group) };
-      }),
-    );
-    return new UsageCounter([...listed, ...parts]).use;
-  };
-  const declared = {
-    least: tally(() => 1, false),
-    full: largest([tally(({ count }) => count ?? 1, false), tally(({ update }) => update?.canary ?? 0, true)]),
-  };
-  declarations.set(job, declared);
-  return declared;
 }

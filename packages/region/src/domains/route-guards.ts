@@ -1,8 +1,17 @@
-// Without a router that has middlewares, its requests reach a wider router. Traefik also drops a router whose middleware is missing.
-// So leaving out either could open what it protects, unless something stands in for it.
-import { isRouteTag } from '@steppe/domain/internal';
-import { combineUsage, definitionInTag, hostsInRule, instanceItem, UsageCounter, type QuotaUsage } from '#ingress';
+// A guard is a router that has middlewares, or that blocks requests. If a quota leaves one out, its requests reach a
+// broader router. The same happens if a quota leaves out its middleware, because Traefik then drops the router. This module
+// finds stand-ins for both, so that exceeding a quota never opens a protected route.
+import { combineUsage, instanceItem, UsageCounter, type QuotaUsage } from '#ingress';
+import { definitionsOf, type Hosts, type TagDefinition } from './instance-definitions.js';
 import type { Demand, RoutedInstance } from './route-demands.js';
+
+/** What the ingress routes of one job. */
+export interface KeptJob {
+  readonly demand: Demand;
+  /** The domains that have room, whoever owns them; `undefined` unless the route table lists the job as an app. */
+  readonly domains: ReadonlySet<string> | undefined;
+  readonly instances: ReadonlySet<RoutedInstance>;
+}
 
 /** An instance that is never healthy: its rules answer 503, and its middlewares serve the routers of others. */
 export interface StandIn {
@@ -10,124 +19,89 @@ export interface StandIn {
   readonly tags: readonly string[];
 }
 
-type Hosts = readonly string[] | 'any';
-
-interface Job {
-  readonly demand: Demand;
-  readonly domains: ReadonlySet<string> | undefined;
-  readonly instances: ReadonlySet<RoutedInstance>;
+interface Replacement {
+  readonly standIns: readonly StandIn[];
+  /** The hosts whose guards got no stand-ins, and which therefore nothing may serve. */
+  readonly exposed: Hosts;
 }
 
-/** A router or a middleware. */
-interface Definition {
-  /** Like `http.routers.web`. */
-  readonly name: string;
-  readonly tags: readonly string[];
-  /** Those that a router matches. */
-  readonly hosts: Hosts;
-  readonly isGuard: boolean;
-  /** The names of the middlewares that it uses. */
-  readonly uses: readonly string[];
-}
+/** A router or a middleware of an instance that is left out. */
+type Dropped = TagDefinition & { readonly serviceName: string };
 
-/** The part of a share that stand-ins may take besides it. */
-const RESERVE = 0.25;
+/** Adds a stand-in if there is room for it, and returns whether there was. */
+type TryStandIn = (dropped: Dropped) => boolean;
 
-/** @returns `exposed`: the hosts whose guards have no stand-ins, so that nothing may serve them */
-export function replaceGuards(
-  jobs: readonly Job[],
-  limit: QuotaUsage,
-): { readonly standIns: readonly StandIn[]; readonly exposed: Hosts } {
+/** The fraction of a quota by which stand-ins may exceed it. */
+const STAND_IN_ALLOWANCE = 0.25;
+
+export function replaceGuards(jobs: readonly KeptJob[], limit: QuotaUsage): Replacement {
   const kept = jobs.flatMap(({ instances }) => [...instances].flatMap(definitionsOf));
-  const served = new Set(jobs.flatMap(({ domains = [] }) => [...domains]));
-  for (const { hosts } of kept) if (hosts !== 'any') for (const host of hosts) served.add(host);
-  const servesAny = kept.some(({ hosts }) => hosts === 'any');
-  const isReached = (hosts: Hosts): boolean =>
-    servesAny || (hosts === 'any' ? served.size > 0 : hosts.some((host) => served.has(host)));
-
-  const reserve = combineUsage(limit, limit, (amount) => Math.ceil(amount * RESERVE));
-  const tally = new UsageCounter();
+  const dropped = jobs.flatMap(droppedOf);
+  const allowance = combineUsage(limit, limit, (amount) => Math.ceil(amount * STAND_IN_ALLOWANCE));
+  const counter = new UsageCounter();
   const standIns: StandIn[] = [];
-  const standIn = (serviceName: string, given: readonly string[]): boolean => {
-    const tags = ['traefik.enable=true', ...given];
-    return tally.add(instanceItem({ name: serviceName, tags }), reserve) && standIns.push({ serviceName, tags }) > 0;
+  const tryStandIn: TryStandIn = ({ serviceName, protocol, tags: ownTags }) => {
+    const tags = ['traefik.enable=true', ...ownTags];
+    // Only HTTP can answer 503.
+    const fits = protocol === 'http' && counter.tryAdd(instanceItem({ name: serviceName, tags }), allowance);
+    if (fits) standIns.push({ serviceName, tags });
+    return fits;
   };
 
   const exposed = new Set<string>();
-  const isSeen = new Set(kept.filter(({ isGuard }) => isGuard).map(identityOf));
-  const missing = new Map<string, readonly [serviceName: string, middleware: Definition]>();
-  for (const { demand, instances } of jobs) {
-    for (const instance of demand.instances.filter((each) => !instances.has(each))) {
-      const { serviceName } = instance.row;
-      for (const each of definitionsOf(instance)) {
-        const { name, hosts } = each;
-        if (name.includes('.middlewares.')) missing.set(name, [serviceName, each]);
-        if (!each.isGuard || !isReached(hosts) || isSeen.has(identityOf(each))) continue;
-        isSeen.add(identityOf(each));
-        // A TCP router cannot answer 503.
-        if (name.startsWith('http.') && standIn(serviceName, each.tags)) continue;
-        if (hosts === 'any') return { standIns, exposed: 'any' };
-        for (const host of hosts) exposed.add(host);
-      }
-    }
+  for (const guard of findLostGuards(jobs, kept, dropped)) {
+    if (tryStandIn(guard)) continue;
+    if (guard.hosts === 'any') return { standIns, exposed: 'any' };
+    for (const host of guard.hosts) exposed.add(host);
   }
+  return { standIns, exposed: replaceMiddlewares(kept, dropped, tryStandIn) ? [...exposed] : 'any' };
+}
+
+const droppedOf = ({ demand, instances }: KeptJob): readonly Dropped[] =>
+  demand.instances
+    .filter((instance) => !instances.has(instance))
+    .flatMap((instance) => definitionsOf(instance).map((each) => ({ ...each, serviceName: instance.row.serviceName })));
+
+/** The distinct guards that no kept instance has, and whose requests a kept router or domain could get. */
+function* findLostGuards(
+  jobs: readonly KeptJob[],
+  kept: readonly TagDefinition[],
+  dropped: readonly Dropped[],
+): Generator<Dropped> {
+  const served = new Set(jobs.flatMap(({ domains = [] }) => [...domains]));
+  for (const { hosts } of kept) if (hosts !== 'any') for (const host of hosts) served.add(host);
+  const servesAny = kept.some(({ hosts }) => hosts === 'any');
+  const isServed = (hosts: Hosts): boolean =>
+    servesAny || (hosts === 'any' ? served.size > 0 : hosts.some((host) => served.has(host)));
+  const identityOf = ({ tags }: TagDefinition): string => tags.join('\n');
+  const seen = new Set(kept.filter(({ isGuard }) => isGuard).map(identityOf));
+  for (const each of dropped) {
+    if (!each.isGuard || !isServed(each.hosts) || seen.has(identityOf(each))) continue;
+    seen.add(identityOf(each));
+    yield each;
+  }
+}
+
+/** Gives a stand-in to each dropped middleware that kept routers use, and returns whether all of them got one. */
+function replaceMiddlewares(
+  kept: readonly TagDefinition[],
+  dropped: readonly Dropped[],
+  tryStandIn: TryStandIn,
+): boolean {
+  const missing = new Map(dropped.filter(({ isRouter }) => !isRouter).map((each) => [each.name, each]));
   for (const { name } of kept) missing.delete(name);
-  // The set grows by the members of chains.
   const used = new Set(kept.flatMap(({ uses }) => uses));
+  // The loop also visits the members of chains, which it adds.
   for (const name of used) {
-    const [serviceName, middleware] = missing.get(name) ?? [];
-    if (serviceName === undefined || middleware === undefined) continue;
-    if (name.startsWith('tcp.') || !standIn(serviceName, middleware.tags)) return { standIns, exposed: 'any' };
-    for (const each of middleware.uses) used.add(each);
+    const middleware = missing.get(name);
+    if (middleware === undefined) continue;
+    if (!tryStandIn(middleware)) return false;
+    for (const member of middleware.uses) used.add(member);
   }
-  return { standIns, exposed: [...exposed] };
+  return true;
 }
 
-export const servesAnyOf = (instance: RoutedInstance, closed: ReadonlySet<string>): boolean =>
-  closed.size > 0 &&
-  definitionsOf(instance).some(({ hosts }) => hosts === 'any' || hosts.some((host) => closed.has(host)));
-
-const identityOf = ({ tags }: Definition): string => tags.join('\n');
-
-const known = new WeakMap<RoutedInstance, readonly Definition[]>();
-
-function definitionsOf(instance: RoutedInstance): readonly Definition[] {
-  const cached = known.get(instance);
-  if (cached !== undefined) return cached;
-  const found = new Map<string, Map<string, { readonly tag: string; readonly value: string }>>();
-  for (const tag of instance.tags) {
-    const {
-      name,
-      field = '',
-      value = '',
-    } = (instance.isApp && isRouteTag(tag) ? undefined : definitionInTag(tag)) ?? {};
-    if (name === undefined || /^\w+\.services\./.test(name)) continue;
-    found.set(name, (found.get(name) ?? new Map()).set(field, { tag, value }));
-  }
-  const definitions = Array.from(found, ([name, fields]): Definition => {
-    const isRouter = /^\w+\.routers\./.test(name);
-    const rule = isRouter ? fields.get('rule')?.value : undefined;
-    const references = fields.get(isRouter ? 'middlewares' : 'chain.middlewares')?.value.split(',') ?? [];
-    const isBlocking = fields.get('service')?.value === 'noop@internal';
-    return {
-      name,
-      tags: [...fields].flatMap(([field, { tag }]) => (isRouter && !MATCHING.has(field) ? [] : tag)),
-      hosts: rule === undefined ? [] : hostsMatchedBy(rule),
-      isGuard: rule !== undefined && (references.length > 0 || isBlocking),
-      uses: references.map(
-        (each) => `${name.split('.', 1)[0]}.middlewares.${each.trim().toLowerCase().split('@', 1)[0]}`,
-      ),
-    };
-  });
-  known.set(instance, definitions);
-  return definitions;
-}
-
-const MATCHING: ReadonlySet<string> = new Set(['rule', 'rulesyntax', 'priority', 'entrypoints']);
-
-/** In doubt, a rule matches any host. */
-function hostsMatchedBy(rule: string): Hosts {
-  const alternatives = rule.split('||').map(hostsInRule);
-  const isConfined = !rule.includes('!') && alternatives.every((hosts) => hosts.length > 0);
-  return isConfined && !alternatives.flat().some((host) => host.includes('*')) ? alternatives.flat() : 'any';
-}
+/** Whether a router of an instance can match any of the hosts. */
+export const servesAnyOf = (instance: RoutedInstance, hosts: ReadonlySet<string>): boolean =>
+  hosts.size > 0 &&
+  definitionsOf(instance).some((each) => each.hosts === 'any' || each.hosts.some((host) => hosts.has(host)));

@@ -4,7 +4,7 @@ import { isTraefikTag, tagsOfJob } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES } from '@steppe/state/internal';
 import { definitionInTag, ingressTagProblems, namespacePolicyOf } from '#ingress';
-import { readIngressPolicy } from './domain-owners.js';
+import { readIngressPolicy } from './ingress-policy.js';
 
 /** Names the tags that the ingress leaves out. They are no error, because another proxy may read them. */
 export function tagWarnings(reader: StateReader, job: Job): readonly string[] {
@@ -16,6 +16,7 @@ export function tagWarnings(reader: StateReader, job: Job): readonly string[] {
   return ingressTagProblems(job, namespacePolicyOf(terms, job.namespace), isAppService(job), isDefined);
 }
 
+/** The routers, services and middlewares that the instances of the namespace's other jobs define. */
 const readNamesOfOthers = (reader: StateReader, { namespace, id }: Job): ReadonlySet<string> =>
   new Set(
     [...reader.find(SERVICE_INSTANCES, 'routed', namespace)]

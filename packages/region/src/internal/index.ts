@@ -92,16 +92,15 @@ export { Apps, requireApp } from '../apps/apps.js';
 export { CronFollower } from '../apps/cron-follower.js';
 export { readContent } from '../apps/read-app.js';
 export { servingRelease } from '../apps/releases.js';
+export { domainsOf, readClaims } from '../domains/app-claims.js';
+export { findJob } from '../domains/find-job.js';
 export {
-  DomainOwners,
-  domainsOf,
-  findJob,
-  readClaims,
   readIngressPolicy,
   readNamespacePolicy,
   readServedNamespaces,
   readUsageLimit,
-} from '../domains/domain-owners.js';
+} from '../domains/ingress-policy.js';
+export { DomainOwners } from '../domains/domain-owners.js';
 export { selectWithinQuota, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';
 export type { RoutedInstance } from '../domains/route-demands.js';

@@ -29,7 +29,7 @@ import { acceptRelease, isTrueRevert, requireVersion, type HandedRelease } from 
 import { stoppedJobWarnings } from '../apps/record-write.js';
 import { requireSameValues } from '../apps/reverted-values.js';
 import { recordPurge } from '../apps/stop-cron-jobs.js';
-import { domainWarnings } from '../domains/domain-claims.js';
+import { domainWarnings } from '../domains/domain-admission.js';
 import { tagWarnings } from '../domains/tag-warnings.js';
 import { regionError } from '../errors.js';
 import { holdWarnings, requireReleased } from '../import/job-holds.js';

@@ -9,7 +9,7 @@ import {
 import type { AdmissionRequest } from '@steppe/extension';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { NAMESPACES, SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
-import { requireDomains } from '../domains/domain-claims.js';
+import { requireDomains } from '../domains/domain-admission.js';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';

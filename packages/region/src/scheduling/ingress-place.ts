@@ -2,7 +2,7 @@ import type { TaskGroup } from '@steppe/domain';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { JOB_VERSIONS, JOBS, type StateReader } from '@steppe/state';
 import { HOST_VOLUMES, jobKey, jobVersionKey } from '@steppe/state/internal';
-import { readServedNamespaces } from '../domains/domain-owners.js';
+import { readServedNamespaces } from '../domains/ingress-policy.js';
 
 /** Where the ingress belongs. It is derived from its job and its volume, which outlast its allocations. */
 export interface IngressPlace {

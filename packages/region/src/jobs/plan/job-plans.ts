@@ -22,7 +22,7 @@ import { withAbsentVolumes } from '../../volumes/absent-volumes.js';
 import { withReview, type WithAdmissions } from '../admission/job-admissions.js';
 import { reviewSubmission } from '../admission/review-submission.js';
 import { requireAdmitted } from '../admission/verdict.js';
-import { domainWarnings, requireDomains } from '../../domains/domain-claims.js';
+import { domainWarnings, requireDomains } from '../../domains/domain-admission.js';
 import { tagWarnings } from '../../domains/tag-warnings.js';
 import { admitSubmittedJob, isUnchanged, normalizeStoredJob } from '../admit-job.js';
 import { isStalled } from '../is-stalled.js';

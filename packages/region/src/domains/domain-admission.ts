@@ -1,4 +1,5 @@
-// What the submitter of a job learns about the domains of others. The ingress enforces the same for running jobs.
+// Refuses a job, or warns its submitter, if it names the domains of others or exceeds its namespace's quota. The
+// ingress enforces the same rules for jobs that run already.
 import type { Job } from '@steppe/domain';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { hostsInTags, tagsOfJob } from '@steppe/domain/internal';
@@ -6,13 +7,18 @@ import { shellQuote } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { SERVICE_INSTANCES } from '@steppe/state/internal';
 import { regionError } from '../errors.js';
-import { DomainOwners, domainsOf, isGranted, readClaim } from './domain-owners.js';
+import { domainsOf, readClaim } from './app-claims.js';
+import { DomainOwners } from './domain-owners.js';
+import { isGranted } from './ingress-policy.js';
 import { quotaRefusal, quotaWarnings } from './quota-admission.js';
 
 const MAX_DOMAINS = 1_000;
 const MAX_WARNINGS = 10;
 
-/** @throws APP_CONFLICT */
+/**
+ * Checks that the ingress can serve what a job adds.
+ * @throws APP_CONFLICT if a domain is taken, or if the namespace's quota has no room
+ */
 export function requireDomains(reader: StateReader, job: Job): void {
   const refusal = domainRefusal(reader, job) ?? quotaRefusal(reader, job);
   if (refusal !== undefined) throw regionError('APP_CONFLICT', refusal);
@@ -27,7 +33,7 @@ function domainRefusal(reader: StateReader, job: Job): string | undefined {
   const added = wanted.filter((domain) => held?.has(domain) !== true && !isGranted(owners.policy, domain, job));
   if (added.length === 0) return undefined;
   if (wanted.length > MAX_DOMAINS) return `An app can have at most ${MAX_DOMAINS} domains.`;
-  // An operator may paste the command.
+  // The name is quoted, because an operator may paste the command into a shell.
   const app = /^[\w-]+$/.test(job.id) ? job.id : shellQuote(job.id);
   for (const domain of added) {
     const holder = describeHolder(reader, owners, domain, job);
