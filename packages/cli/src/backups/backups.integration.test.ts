@@ -104,7 +104,7 @@ test('a missed run is a problem of each app and one finding, until backups are t
   const shop = await backedUp(Date.now() - HOUR_MS);
   expect((await shop.succeed('app status')).out).toMatch(/degraded[^]*that was due at .* is missing/);
   expect((await shop.succeed('app list')).out).toContain('degraded');
-  expect((await examine(shop)).findings).toMatchObject([{ severity: 'warning', subject: 'the backups' }]);
+  expect((await examine(shop)).findings).toMatchObject([{ severity: 'warning', subject: { kind: 'backups' } }]);
 
   await shop.succeed('backups disable');
   expect((await shop.succeed('app status')).out).toMatch(/healthy[^]*Last Backup/);
@@ -120,9 +120,9 @@ test('a missed backup stays a finding while the next one runs, and a failing rep
       throw new Error('the bucket is gone');
     },
   });
-  expect(during).toMatchObject([{ subject: 'the backups' }]);
+  expect(during).toMatchObject([{ subject: { kind: 'backups' } }]);
   expect((await examine(shop)).findings).toMatchObject([
-    { cause: 'The repository cannot be used: the bucket is gone' },
+    { cause: expect.not.stringContaining('bucket'), causeWithOutput: 'The repository cannot be used: the bucket is gone' },
   ]);
   const { out } = await shop.succeed('app status');
   expect([out.includes('outside the app'), out.includes('bucket')]).toEqual([true, false]);

@@ -20,6 +20,10 @@ type CauseKind =
 /** Why an allocation does not run as it should. */
 export interface AllocationCause {
   readonly kind: CauseKind;
+  /** The reason without any quoted output, so it contains no secret. */
+  readonly summary: string;
+  /** The message of a task, driver, template or plugin that the reason quotes, or an empty string. */
+  readonly output: string;
   /** Empty if the cause concerns the whole allocation. */
   readonly task: string;
   /** One line of bounded length. Jobs and nodes choose parts of it, so escape it for display. */
@@ -45,7 +49,24 @@ const MAX_REASON_LENGTH = 500;
 /** In the description of an allocation that its time limit has ended. */
 export const TIME_LIMIT = 'max_run_duration';
 
-type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
+type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'summary' | 'output' | 'check'>;
+
+/** The summaries of the causes whose reason is a message from the node, which may contain a secret. */
+const SUMMARIES = {
+  check: 'A health check fails',
+  missing: 'It waits for a value, a secret or a volume',
+  template: 'A template cannot be rendered',
+  artifact: 'An artifact cannot be downloaded',
+  driver: 'Its driver cannot start it',
+  config: 'Its configuration is invalid',
+  setup: 'It cannot be set up',
+  timeout: `It has exceeded its time limit, ${TIME_LIMIT}`,
+  unhealthy: 'It has not become healthy',
+} satisfies Partial<Record<CauseKind, string>>;
+type QuotedKind = keyof typeof SUMMARIES;
+
+const ownFinding = (kind: CauseKind, reason: string): Finding => ({ kind, reason, summary: reason, output: '' });
+const quotedFinding = (kind: QuotedKind, output: string): Finding => ({ kind, reason: output, summary: SUMMARIES[kind], output });
 
 /**
  * The cause of an allocation's failure, restarts or wait; `undefined` if nothing is wrong. A stopped allocation keeps the cause
@@ -54,12 +75,10 @@ type Finding = Pick<AllocationCause, 'kind' | 'reason' | 'check'>;
 export function allocationCause(allocation: CauseSource, nowMs: number): AllocationCause | undefined {
   const { clientStatus, clientDescription, desiredStatus, deploymentStatus, taskStates } = allocation;
   if (clientStatus === 'lost') {
-    return ofAllocation(
-      'lost',
-      hasDisconnectStop(allocation) ? 'The node had lost contact with the servers' : 'The node is down',
-    );
+    const reason = hasDisconnectStop(allocation) ? 'The node had lost contact with the servers' : 'The node is down';
+    return causeOf(ownFinding('lost', reason));
   }
-  if (clientStatus === 'unknown') return ofAllocation('lost', 'The node is disconnected');
+  if (clientStatus === 'unknown') return causeOf(ownFinding('lost', 'The node is disconnected'));
   // A failed task takes its siblings down, so it comes first.
   const tasks = Object.entries(taskStates).toSorted(([, a], [, b]) => Number(b.failed) - Number(a.failed));
   const isUnhealthy = deploymentStatus?.healthy === false;
@@ -67,8 +86,8 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
     for (const [task, state] of tasks) {
       const found = search(withoutEndedWaits(state));
       if (found === undefined) continue;
-      const reason = bounded(found.kind === 'oom' ? oomText(allocation, task) : found.reason);
-      return { ...found, task, reason, logsHelp: state.startedAtMs > 0 && AFTER_START.has(found.kind) };
+      const finding = found.kind === 'oom' ? ownFinding('oom', oomText(allocation, task)) : found;
+      return { ...causeOf(finding), task, logsHelp: state.startedAtMs > 0 && AFTER_START.has(found.kind) };
     }
     return undefined;
   };
@@ -77,10 +96,13 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
     ofTask(({ events }) => checkFinding(openCheckEvents(events, allocation.jobVersion).at(-1))) ??
     (isUnhealthy ? ofTask(({ events }) => healthFinding(events)) : undefined);
   if (cause !== undefined) return cause;
-  if (clientStatus === 'failed') return ofAllocation('setup', clientDescription || 'The allocation has failed');
-  if (clientDescription.includes(TIME_LIMIT)) return ofAllocation('timeout', clientDescription);
+  if (clientStatus === 'failed') {
+const failed = ownFinding('setup', 'The allocation has failed');
+return causeOf(clientDescription === '' ? failed : { ...failed, reason: clientDescription, output: clientDescription });
+}
+  if (clientDescription.includes(TIME_LIMIT)) return causeOf(quotedFinding('timeout', clientDescription));
   // Allocations that are stopped before their health is decided are unhealthy too.
-  if (isUnhealthy && desiredStatus === 'run') return ofAllocation('unhealthy', 'Marked as unhealthy');
+  if (isUnhealthy && desiredStatus === 'run') return causeOf(ownFinding('unhealthy', 'Marked as unhealthy'));
   return ofTask(staleFinding);
 }
 
@@ -107,10 +129,13 @@ function withoutEndedWaits(state: TaskState): TaskState {
   return events === state.events ? state : { ...state, events };
 }
 
-const ofAllocation = (kind: CauseKind, reason: string): AllocationCause => ({
-  kind,
+/** Bounds the texts of a finding, and attributes it to the whole allocation. */
+const causeOf = (finding: Finding): AllocationCause => ({
+  ...finding,
   task: '',
-  reason: bounded(reason),
+  reason: bounded(finding.reason),
+  summary: bounded(finding.summary),
+  output: bounded(finding.output),
   logsHelp: false,
 });
 
@@ -135,7 +160,7 @@ const STOP_REQUESTS = new Set([
   'Leader Task Dead',
   'Main Tasks Dead',
 ]);
-const START_FAILURES: ReadonlyMap<string, CauseKind> = new Map([
+const START_FAILURES: ReadonlyMap<string, QuotedKind> = new Map([
   ['Driver Failure', 'driver'],
   ['Failed Validation', 'config'],
   ['Setup Failure', 'setup'],
@@ -173,7 +198,7 @@ function staleFinding(state: TaskState): Finding | undefined {
   const at = events.findLastIndex((event) => event.type === 'Started' || kindByText(event) === 'missing');
   const event = events[at];
   return event && state.state !== 'dead' && isStale(state, event, at)
-    ? { kind: 'missing', reason: event.displayMessage }
+    ? quotedFinding('missing', event.displayMessage)
     : undefined;
 }
 
@@ -201,27 +226,31 @@ const appliesPolicy = (next: TaskEvent | undefined): boolean =>
 
 function exitFinding({ details, displayMessage }: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
   const { exit_code: code = '0', signal = '0', exit_message: message = '', oom_killed: oom } = details;
+  const summary = `Exit Code: ${Number(code)}${signal === '0' ? '' : `, Signal: ${Number(signal)}`}`;
   if (code !== '0' || signal !== '0' || message !== '') {
-    return { kind: oom === 'true' ? 'oom' : 'exit', reason: displayMessage };
+    return { kind: oom === 'true' ? 'oom' : 'exit', reason: displayMessage, summary, output: message };
   }
-  return appliesPolicy(next)
-    ? { kind: 'exit', reason: `${displayMessage}, but the task must keep running` }
-    : undefined;
+  if (!appliesPolicy(next)) return undefined;
+  const suffix = ', but the task must keep running';
+  return { kind: 'exit', reason: displayMessage + suffix, summary: summary + suffix, output: '' };
 }
 
 function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
   const { type, displayMessage: reason } = event;
-  if (type === PLUGIN_UNHEALTHY) return { kind: 'unhealthy', reason: `The CSI plugin is unhealthy. ${reason}` };
+  if (type === PLUGIN_UNHEALTHY) {
+const summary = 'The CSI plugin is unhealthy';
+return { kind: 'unhealthy', reason: `${summary}. ${reason}`, summary, output: reason };
+}
   const kind = START_FAILURES.get(type) ?? kindByText(event);
-  if (kind === 'check') return checkFinding(event) ?? { kind, reason };
-  if (kind !== undefined) return { kind, reason };
+  if (kind === 'check') return checkFinding(event) ?? quotedFinding(kind, reason);
+  if (kind !== undefined) return quotedFinding(kind, reason);
   // Hooks also report failures that do not keep the task from running.
   if (type !== 'Task hook failed' || !appliesPolicy(next)) return undefined;
-  return { kind: reason.startsWith('template:') ? 'template' : 'setup', reason };
+  return quotedFinding(reason.startsWith('template:') ? 'template' : 'setup', reason);
 }
 
 /** For events whose type has several meanings. */
-function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | undefined {
+function kindByText({ type, displayMessage: text }: TaskEvent): QuotedKind | undefined {
   if (type === 'Secret' || (type === 'Template' && text.startsWith('Missing: '))) return 'missing';
   if (type === 'Vault' || type === 'Volume') return text.startsWith('Waiting ') ? 'missing' : undefined;
   if (type === 'Restart Signaled') return text.startsWith('healthcheck: ') ? 'check' : undefined;
@@ -233,7 +262,10 @@ function kindByText({ type, displayMessage: text }: TaskEvent): CauseKind | unde
 
 function checkFinding(event: TaskEvent | undefined): Finding | undefined {
   const check = event && checkOf(event);
-  return check && { kind: 'check', reason: failingCheckText(check), check };
+  if (check === undefined) return undefined;
+  // The summary omits the names of the check and its service, because they can be interpolated from secrets.
+  const summary = check.result === '' ? SUMMARIES.check : `${SUMMARIES.check}: ${check.result}`;
+  return { kind: 'check', reason: failingCheckText(check), summary, output: '', check };
 }
 
 function healthFinding(events: readonly TaskEvent[]): Finding | undefined {
@@ -248,5 +280,5 @@ function healthFinding(events: readonly TaskEvent[]): Finding | undefined {
     .some(
       (later) => later.type === CHECK_PASSING && checkOf(later)?.name === name && checkOf(later)?.service === service,
     );
-  return (hasPassed ? undefined : checkFinding(event)) ?? { kind: 'unhealthy', reason };
+  return (hasPassed ? undefined : checkFinding(event)) ?? quotedFinding('unhealthy', reason);
 }

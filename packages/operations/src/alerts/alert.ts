@@ -47,6 +47,8 @@ export interface Schedule {
   readonly transitions: readonly Transition[];
 }
 
+export const namespaceOwner = (namespace: string): string => `namespace ${namespace}`;
+
 /** Whether an alert is pending or firing. */
 export const isActive = ({ notified, pending }: TrackedAlert): boolean =>
   notified !== undefined || pending !== undefined;

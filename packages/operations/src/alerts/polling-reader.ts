@@ -9,7 +9,7 @@ import { readDiagnostics, type AgentTarget } from '../diagnosis/facts/agent-fact
 import type { Deadline } from '../diagnosis/facts/deadline.js';
 import { valueOf, type Fact } from '../diagnosis/facts/fact.js';
 import { RegionReader, unhealthyIn, type HealthRow } from '../diagnosis/facts/region-reader.js';
-import { safeReason } from './safe-reason.js';
+import { REGION } from '../diagnosis/subject.js';
 
 type ReadResult<Method extends 'agent' | 'apps' | 'jobs'> = Awaited<ReturnType<RegionReader[Method]>>;
 type Certificate = DomainFacts['certificates'][string];
@@ -66,9 +66,7 @@ export class PollingReader extends RegionReader {
   override async jobs(): Promise<ReadResult<'jobs'>> {
     const rows = await this.listHealth('failing,degraded,blocked,deploying,healthy');
     if ('missing' in rows) return rows;
-    this.jobHealth = this.#withNewlyFailedRuns(rows.value).map((row) =>
-      row.Status === 'healthy' ? row : { ...row, Reason: safeReason(row) },
-    );
+    this.jobHealth = this.#withNewlyFailedRuns(rows.value);
     const submitTime = this.jobHealth.find(({ Namespace, ID }) => isIngress(Namespace, ID))?.SubmitTime;
     if (submitTime !== (this.#cache.ingressSubmitTime ?? submitTime)) delete this.#cache.ingress;
     this.#cache.ingressSubmitTime = submitTime;
@@ -94,7 +92,7 @@ export class PollingReader extends RegionReader {
     const key = JSON.stringify(target);
     const cached = this.#cache.agents.get(key);
     const settings = cached && valueOf(cached.value.settings);
-    const areValid = settings?.certificates.every((each) => expiryFindings('', each, Date.now()).length === 0);
+    const areValid = settings?.certificates.every((each) => expiryFindings(REGION, each, Date.now()).length === 0);
     if (areValid === true && this.#isFresh(cached, SHORT_TTL_MS)) {
       const diagnostics = await this.read('agent:read', (options) => readDiagnostics(this.client, target, options));
       if ('value' in diagnostics) return { ...cached.value, diagnostics };
@@ -143,7 +141,7 @@ export class PollingReader extends RegionReader {
   async #refreshIngress(): Promise<void> {
     const facts = await super.domains();
     this.#cache.ingress = this.#stamp(facts);
-    // The error of a certificate is dropped, because it quotes the log of the ingress.
+    // The error of a certificate is dropped, because it comes from the log of the ingress, and would soon be outdated.
     for (const [name, certificate] of Object.entries(facts?.certificates ?? {}))
       if ('value' in certificate.validity)
         this.#cache.certificates.set(name, this.#stamp({ ...certificate, error: undefined }));

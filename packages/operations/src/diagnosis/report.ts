@@ -87,28 +87,29 @@ export function judge(facts: Facts, skipped: ReadonlySet<string>): Report {
 }
 
 function groupFindings(id: string, findings: readonly Finding[]): readonly GroupedFinding[] {
-  return [
-    ...groupBy(findings, ({ severity, cause, remedy }) => [severity, truncated(cause), remedy].join('\n')).values(),
-  ].map((group) => {
-    const [{ severity, cause, remedy, kind, values = {} }] = group;
-    const subjects = subjectsOf(group);
-    const filled = subjects.length === 1 ? filledRemedy({ remedy, values }) : remedy;
-    return { id, kind, severity, subjects, cause: truncated(cause), remedy: filled };
+  const fullCause = ({ cause, causeWithOutput = cause }: Finding): string => truncated(causeWithOutput);
+  const groups = groupBy(findings, (finding) => [finding.severity, fullCause(finding), finding.remedy].join('\n'));
+  return Array.from(groups.values(), (group) => {
+    const [first] = group;
+    const subjects = labelsOf(group);
+    const remedy = subjects.length === 1 ? filledRemedy(first) : first.remedy;
+    return { id, kind: first.kind, severity: first.severity, subjects, cause: fullCause(first), remedy };
   });
 }
 
+/** Replaces the placeholders in a remedy, such as `NODE_ID`, with the values of its finding. */
 export const filledRemedy = ({ remedy, values = {} }: Pick<Finding, 'remedy' | 'values'>): string =>
   remedy.replace(/\b[A-Z_]{3,}\b/g, (word) => values[word] ?? word);
 
 const groupGaps = (id: string, gaps: readonly Gap[]): readonly GroupedGap[] =>
   [...groupBy(gaps, ({ reason }) => truncated(reason)).values()].map((group) => ({
     id,
-    subjects: group.some(({ subject }) => subject === '') ? [] : subjectsOf(group),
+    subjects: group.some(({ subject }) => subject === undefined) ? [] : labelsOf(group),
     reason: truncated(group[0].reason),
   }));
 
-const subjectsOf = (group: readonly { readonly subject: string }[]): readonly string[] => [
-  ...new Set(group.map(({ subject }) => truncated(subject))),
+const labelsOf = (outcomes: readonly Outcome[]): readonly string[] => [
+  ...new Set(outcomes.flatMap(({ subject }) => (subject === undefined ? [] : truncated(subject.label)))),
 ];
 
 export const truncated = (text: string): string => (text.length <= MAX_TEXT ? text : `${text.slice(0, MAX_TEXT)}...`);

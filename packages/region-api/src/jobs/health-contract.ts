@@ -20,6 +20,11 @@ const JOB_HEALTH = named(
     },
     {
       AllocID: TEXT,
+      Cause: objectOf({
+        Kind: { ...TEXT, description: 'The kind of the problem, such as `exit`, `oom`, `check` or `placement`.' },
+        Output: { ...TEXT, description: 'The message that `Reason` quotes, if any. It may contain secrets.' },
+        Summary: { ...TEXT, description: '`Reason` without quoted output.' },
+      }),
       ChildID: TEXT,
       DeploymentID: TEXT,
       Desired: INTEGER,

@@ -76,9 +76,11 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
 
 /** With its keys in order and without absent ones, an item takes the fast path of the JSON encoder. */
 function encodeHealth(job: Job, health: JobHealth, mayReadNodes: boolean): object {
-  const { sinceMs = 0, volume } = health;
+  const { sinceMs = 0, volume, cause } = health;
+  const suffix = volume !== undefined && mayReadNodes ? nodeSuffix(volume) : '';
   const fields = {
     AllocID: health.allocationId,
+    Cause: cause && { Kind: cause.kind, Output: cause.output, Summary: cause.summary + suffix },
     ChildID: health.childId,
     DeploymentID: health.deploymentId,
     Desired: health.desired,
@@ -92,7 +94,7 @@ function encodeHealth(job: Job, health: JobHealth, mayReadNodes: boolean): objec
     ParentID: job.parentId,
     Periodic: job.periodic !== undefined,
     Priority: job.priority,
-    Reason: health.reason + (volume !== undefined && mayReadNodes ? nodeSuffix(volume) : ''),
+    Reason: health.reason + suffix,
     Running: health.running,
     // Nodes report some of these times, and `toJSON` tolerates invalid ones.
     Since: sinceMs > 0 ? new Date(sinceMs).toJSON() : undefined,

@@ -1,84 +1,93 @@
-import type { NodeListStub } from '@steppe/api';
+// The rules that give a finding its fingerprint, its owner and its hold time.
+import type { App, NodeListStub } from '@steppe/api';
 import { RESTART_NOTICE } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
 import type { Checked, Finding } from '../../diagnosis/checks/check.js';
-import { jobSubject } from '../../diagnosis/checks/job-checks.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
-import { nodeSubject } from '../../diagnosis/facts/region-facts.js';
+import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
 import type { HealthRow } from '../../diagnosis/facts/region-reader.js';
 import { filledRemedy, truncated } from '../../diagnosis/report.js';
-import { digest, type Alert } from '../alert.js';
+import type { Subject } from '../../diagnosis/subject.js';
+import { digest, namespaceOwner, type Alert } from '../alert.js';
 import type { PolledFacts } from '../polling-reader.js';
 import { HOLD_MS } from '../timings.js';
-import { RELEASE } from './app-findings.js';
-import { familyOf, JOB_FAMILY as JOB, NODE_FAMILY as NODE } from './families.js';
-import { REBOOT_HOLD_MS as BLIND_MS } from './outage.js';
+import { RELEASE_PART } from './app-findings.js';
+import { familyOf, JOB_FAMILY, NODE_FAMILY } from './families.js';
+import { REBOOT_HOLD_MS } from './outage.js';
 
-/** For what is normal while somebody works on the region, and needs a person only if it stays. */
-const PATIENT_MS = 15 * 60_000;
-const UPGRADE_MS = 6 * 3_600_000;
-const HOLDS: Readonly<Record<string, number>> = {
-  'machine.agent': BLIND_MS,
-  'machine.version': UPGRADE_MS,
-  'agents.versions': UPGRADE_MS,
-  'extensions.servers': UPGRADE_MS,
-  'extensions.data': UPGRADE_MS,
-  'servers.count': PATIENT_MS,
+/** The rules cannot read quoted output, so it cannot reach a notification. */
+type SafeFinding = Omit<Checked<Finding>, 'causeWithOutput'>;
+
+const HOUR_MS = 3_600_000;
+/** The hold time of problems that are normal while somebody works on the region, and need attention only if they stay. */
+const MAINTENANCE_HOLD_MS = 15 * 60_000;
+const UPGRADE_HOLD_MS = 6 * HOUR_MS;
+const HOLD_TIMES: Readonly<Record<string, number>> = {
+  'machine.agent': REBOOT_HOLD_MS,
+  'machine.version': UPGRADE_HOLD_MS,
+  'agents.versions': UPGRADE_HOLD_MS,
+  'extensions.servers': UPGRADE_HOLD_MS,
+  'extensions.data': UPGRADE_HOLD_MS,
+  'servers.count': MAINTENANCE_HOLD_MS,
 };
-/** Their kinds are separate problems. Those of other checks are stages of one. */
-const WITH_SEPARATE_KINDS = new Set(['security.isolation', 'nodes.disks', 'servers.schedulers']);
-/** After a colon, their causes quote plugins, container engines, restic or configuration files. */
-const QUOTING = /^(?:csi\.|nodes\.drivers|machine\.config|jobs\.backups)/;
-const isPlanned = ({ Drain, LastDrain, SchedulingEligibility, StatusDescription }: NodeListStub): boolean =>
-  Drain || (Boolean(LastDrain) && SchedulingEligibility === 'ineligible') || StatusDescription.includes(RESTART_NOTICE);
+/** The kinds of these checks are separate problems. The kinds of other checks are phases of one problem. */
+const CHECKS_WITH_SEPARATE_KINDS: ReadonlySet<string> = new Set(['security.isolation', 'nodes.disks', 'servers.schedulers']);
+const CHECKS_AFFECTED_BY_MAINTENANCE: ReadonlySet<string> = new Set(['csi.plugins', 'csi.volumes', 'servers.health']);
 
-export function alertRules({
-  region,
-  appRecords,
-  jobHealth,
-  nowMs,
-}: PolledFacts): (finding: Checked<Finding>) => Alert {
-  const rows = new Map<string, HealthRow>(
-    jobHealth.map((row) => [jobSubject({ namespace: row.Namespace, id: row.ID }), row]),
-  );
-  const planned = (valueOf(region.nodes) ?? []).filter(isPlanned);
-  const plannedSubjects = new Set(planned.map(nodeSubject));
-  const isMaintained = planned.some(
-    ({ Drain, LastDrain, StatusDescription }) =>
-      Drain ||
-      StatusDescription.includes(RESTART_NOTICE) ||
-      nowMs - Date.parse(LastDrain?.UpdatedAt ?? '') < 4 * PATIENT_MS,
-  );
-  const apps = new Map(
-    (valueOf(appRecords) ?? []).map((app) => [jobSubject({ namespace: app.Namespace, id: app.Name }), app]),
-  );
-  const domains = new Map(region.domains?.Domains.map((domain) => [`domain ${domain.Name}`, domain]));
+/** Returns the function that turns the findings of one poll into alerts. */
+export function alertRules({ region, jobHealth, appRecords, nowMs }: PolledFacts): (finding: SafeFinding) => Alert {
+  const jobs = new Map(jobHealth.map((job) => [`${job.Namespace}/${job.ID}`, job]));
+  const apps = new Map((valueOf(appRecords) ?? []).map((app) => [`${app.Namespace}/${app.Name}`, app]));
+  const plannedNodes = (valueOf(region.nodes) ?? []).filter(isOutOfServiceOnPurpose);
+  const isDuringMaintenance = plannedNodes.some((node) => isBeingMaintained(node, nowMs));
+
   return (finding) => {
-    const { check, subject, severity, kind = '', cause } = finding;
+    const { check, subject, severity, cause } = finding;
     const family = familyOf(check);
-    const row = family === JOB ? rows.get(subject) : undefined;
-    const [app, domain] = [apps.get(subject), domains.get(subject)];
-    const isOfRelease = app && row && (row.DeploymentID !== '' || app.Releases[0]?.Outcome === 'failed');
-    const part = finding.part ?? (isOfRelease ? RELEASE : WITH_SEPARATE_KINDS.has(check) ? kind : '');
-    const isEvent = row?.Status === 'failing' && row.Periodic && row.AllocID !== '';
-    const validity = domain && region.domains?.certificates[domain.Name]?.validity;
+    const key = `${subject.namespace}/${subject.id}`;
+    const job = family === JOB_FAMILY ? jobs.get(key) : undefined;
+    const isEvent = job !== undefined && isFailedRun(job);
     const isExpected =
-      (family === NODE && plannedSubjects.has(subject)) ||
-      (validity !== undefined && valueOf(validity) === null) ||
-      (isMaintained &&
-        !isEvent &&
-        (row?.Task === '' || subject === 'ingress' || /^(?:csi\.|servers\.health)/.test(check)));
-    const namespace = domain?.Namespace ?? /(?: in|^namespace) ([\w.-]+)$/.exec(subject)?.[1];
+      (family === NODE_FAMILY && plannedNodes.some(({ ID }) => ID === subject.id)) ||
+      awaitsFirstCertificate(region, subject) ||
+      (isDuringMaintenance && !isEvent && mayFollowFromMaintenance(finding, job));
     return {
-      id: digest(family, subject, part),
-      owner: namespace === undefined ? check : `namespace ${namespace}`,
+      id: digest(family, subject.label, partOf(finding, job, apps.get(key))),
+      owner: subject.namespace === undefined ? check : namespaceOwner(subject.namespace),
       check,
       severity: severity === 'critical' ? severity : 'warning',
-      subject: truncated(oneLine(subject)),
-      cause: truncated(oneLine(QUOTING.test(check) ? (cause.split(': ', 1)[0] ?? '') : cause)),
+      subject: truncated(oneLine(subject.label)),
+      cause: truncated(oneLine(cause)),
       remedy: filledRemedy(finding),
-      holdMs: HOLDS[check] ?? (isExpected ? PATIENT_MS : HOLD_MS),
+      holdMs: HOLD_TIMES[check] ?? (isExpected ? MAINTENANCE_HOLD_MS : HOLD_MS),
       isEvent,
     };
   };
+}
+
+/** Distinguishes the alerts of one family about one subject. */
+function partOf({ check, part, kind = '' }: SafeFinding, job: HealthRow | undefined, app: App | undefined): string {
+  if (part !== undefined) return part;
+  if (app && job && (job.DeploymentID !== '' || app.Releases[0]?.Outcome === 'failed')) return RELEASE_PART;
+  return CHECKS_WITH_SEPARATE_KINDS.has(check) ? kind : '';
+}
+
+const isFailedRun = ({ Status, Periodic, AllocID }: HealthRow): boolean => Status === 'failing' && Periodic && AllocID !== '';
+
+const isRestarting = ({ StatusDescription }: NodeListStub): boolean => StatusDescription.includes(RESTART_NOTICE);
+
+const isOutOfServiceOnPurpose = (node: NodeListStub): boolean =>
+  node.Drain || isRestarting(node) || (Boolean(node.LastDrain) && node.SchedulingEligibility === 'ineligible');
+
+/** A node that stays drained for more than an hour no longer excuses the problems of others. */
+const isBeingMaintained = (node: NodeListStub, nowMs: number): boolean =>
+  node.Drain || isRestarting(node) || nowMs - Date.parse(node.LastDrain?.UpdatedAt ?? '') < HOUR_MS;
+
+/** Maintenance can leave a job without a node, but it does not make a task fail. */
+const mayFollowFromMaintenance = ({ check, subject }: SafeFinding, job: HealthRow | undefined): boolean =>
+  job?.Task === '' || subject.kind === 'ingress' || CHECKS_AFFECTED_BY_MAINTENANCE.has(check);
+
+function awaitsFirstCertificate({ domains }: RegionFacts, { kind, id = '' }: Subject): boolean {
+  const validity = kind === 'domain' ? domains?.certificates[id]?.validity : undefined;
+  return validity !== undefined && valueOf(validity) === null;
 }

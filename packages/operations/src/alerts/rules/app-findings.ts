@@ -1,34 +1,39 @@
-// What the health of apps adds to doctor's findings. Each is about one job, so that a fault which both find is told once.
+// The problems of apps that the doctor does not find. Their subject is a job, so they merge with the doctor's findings.
 import type { App } from '@steppe/api';
 import { judgeApp } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { cronId } from '@steppe/domain/apps/internal';
 import type { Finding } from '../../diagnosis/checks/check.js';
-import { jobSubject } from '../../diagnosis/checks/job-checks.js';
-import { knownParts } from '../safe-reason.js';
+import { namespacedSubject } from '../../diagnosis/subject.js';
 
-/** A release that was reverted stands until the next one, and must not hide a later fault of its job. */
-export const RELEASE = 'release';
+/** A failed release is an alert of its own, because it lasts until the next release and would mask other problems of its job. */
+export const RELEASE_PART = 'release';
 
-/** Without the health of jobs, `judgeApp` finds only what doctor does not. */
-export function appFindings(app: App): readonly Finding[] {
-  const { Name: name, Namespace: namespace } = app;
-  const Releases = app.Releases.map((release) => ({ ...release, Description: knownParts(release.Description) }));
-  const remedy = `\`steppe app status -namespace=${shellWord(namespace)} -name=${shellWord(name)}\` shows more.`;
-  const find = (id: string, kind: string, CronTasks: App['CronTasks'] = []): readonly Finding[] =>
-    judgeApp({ ...app, Releases, CronTasks }, new Map())
-      .Problems.filter(({ Kind }) => Kind === kind)
-      .map(({ Message: cause }) => ({
-        severity: 'warning',
-        subject: jobSubject({ namespace, id }),
-        part: kind === RELEASE ? RELEASE : '',
-        cause,
-        remedy,
-      }));
-  return [
-    ...(app.Stopped ? [] : find(name, RELEASE)),
-    ...app.CronTasks.flatMap((task) =>
-      find(cronId(name, task.Name), 'cron', [{ ...task, Problem: task.Problem && 'the servers refuse its job' }]),
-    ),
-  ];
+/** Finds a failed release, and cron tasks that are paused or that the servers refuse. */
+export function appFindings(record: App): readonly Finding[] {
+  const app = withoutOutput(record);
+  const releaseFindings = app.Stopped ? [] : findingsOf({ ...app, CronTasks: [] }, 'release', app.Name);
+  const cronFindings = app.CronTasks.flatMap((task) => findingsOf({ ...app, CronTasks: [task] }, 'cron', cronId(app.Name, task.Name)));
+  return [...releaseFindings, ...cronFindings];
+}
+
+/** Removes the texts of an app's record that may quote output. */
+const withoutOutput = (app: App): App => ({
+  ...app,
+  Releases: app.Releases.map((release) => ({ ...release, Description: '' })),
+  CronTasks: app.CronTasks.map((task) => ({ ...task, Problem: task.Problem && 'the servers refuse its job' })),
+});
+
+function findingsOf(app: App, kind: 'release' | 'cron', jobId: string): readonly Finding[] {
+  const { Name, Namespace } = app;
+  // The health of the app's jobs is left out, because the doctor reports it.
+  const problems = judgeApp(app, new Map()).Problems.filter(({ Kind }) => Kind === kind);
+  return problems.map(({ Message }) => ({
+    kind,
+    severity: 'warning',
+    subject: namespacedSubject('job', Namespace, jobId),
+    part: kind === 'release' ? RELEASE_PART : '',
+    cause: Message,
+    remedy: `\`steppe app status -namespace=${shellWord(Namespace)} -name=${shellWord(Name)}\` shows more.`,
+  }));
 }

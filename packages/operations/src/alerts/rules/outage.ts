@@ -1,9 +1,9 @@
 // A monitoring outage is a poll that cannot see the region. It is an alert of its own.
 import { oneLine } from '@steppe/values/internal';
 import type { Checked, Finding, Gap } from '../../diagnosis/checks/check.js';
-import { REGION } from '../../diagnosis/checks/quorum.js';
 import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
 import { filledRemedy, truncated } from '../../diagnosis/report.js';
+import { REGION } from '../../diagnosis/subject.js';
 import { digest, type Alert } from '../alert.js';
 import { HOLD_MS } from '../timings.js';
 import { familyOf, OUTAGE_FAMILY } from './families.js';
@@ -19,7 +19,7 @@ export const outageAlert = (cause: string, remedy: string, check = 'region.conne
   owner: 'region',
   check,
   severity: 'critical',
-  subject: REGION,
+  subject: REGION.label,
   cause: truncated(oneLine(cause)),
   remedy,
   holdMs: REBOOT_HOLD_MS,
@@ -35,14 +35,14 @@ export function findOutage(
   if (finding !== undefined) {
     const { check, subject, cause } = finding;
     const remedy = filledRemedy(finding);
-    if (subject !== REGION) return outageAlert(`Its watcher asks ${subject}. ${cause}`, remedy, check);
+    if (subject.kind !== 'region') return outageAlert(`Its watcher asks ${subject.label}. ${cause}`, remedy, check);
     // A server that answers without a leader is not merely rebooting, so this alert has the default hold time.
     return { ...outageAlert(cause, remedy, check), holdMs: HOLD_MS };
   }
   const lacksAllDiagnostics = region.agents.every(({ diagnostics }) => 'missing' in diagnostics);
   const gap = gaps.find(
     ({ check, subject }) =>
-      (subject === '' && ESSENTIAL_CHECKS.has(check)) || (lacksAllDiagnostics && check === 'agents.disk'),
+      (subject === undefined && ESSENTIAL_CHECKS.has(check)) || (lacksAllDiagnostics && check === 'agents.disk'),
   );
   return gap && outageAlert(`Its watcher cannot check ${gap.check}: ${gap.reason}`, GAP_REMEDY);
 }

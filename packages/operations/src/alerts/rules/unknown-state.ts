@@ -1,13 +1,13 @@
 // An alert whose data a poll could not read is in an unknown state. It keeps firing, because it may well still apply.
 import { oneLine } from '@steppe/values/internal';
 import type { Checked, Gap } from '../../diagnosis/checks/check.js';
-import { jobSubject } from '../../diagnosis/checks/job-checks.js';
-import { isConnected } from '../../diagnosis/checks/node-checks.js';
+import { isConnected } from '../../diagnosis/conditions/node-conditions.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
-import { nodeSubject, type RegionFacts } from '../../diagnosis/facts/region-facts.js';
+import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
 import type { HealthRow } from '../../diagnosis/facts/region-reader.js';
+import { domainSubject, namespacedSubject, nodeSubject, serverSubject, type Subject } from '../../diagnosis/subject.js';
 import { storedSubject } from '../alert-state.js';
-import { digest, type Evaluation } from '../alert.js';
+import { digest, namespaceOwner, type Evaluation } from '../alert.js';
 import type { PolledFacts } from '../polling-reader.js';
 import { familyOf, JOB_FAMILY, NODE_FAMILY } from './families.js';
 
@@ -20,12 +20,12 @@ const gapKey = (check: string, label = ''): string => `${familyOf(check)} ${stor
 export function unknownStateTest(facts: PolledFacts, reportedGaps: readonly Checked<Gap>[]): Evaluation['isUnknown'] {
   const { region, jobHealth } = facts;
   const gaps = new Set([
-    ...reportedGaps.map(({ check, subject }) => gapKey(check, subject)),
+    ...reportedGaps.map(({ check, subject }) => gapKey(check, subject?.label)),
     ...jobGaps(facts),
     ...ingressGaps(region),
   ]);
-  const silentAgents = new Set(silentAgentsIn(region).map(storedLabel));
-  const visibleOwners = new Set(jobHealth.map(({ Namespace }) => digest(`namespace ${Namespace}`)));
+  const silentAgents = new Set(silentAgentsIn(region).map(({ label }) => storedLabel(label)));
+  const visibleOwners = new Set(jobHealth.map(({ Namespace }) => digest(namespaceOwner(Namespace))));
   return ({ check, subject, owner }) =>
     gaps.has(gapKey(check)) ||
     gaps.has(gapKey(check, subject)) ||
@@ -38,7 +38,7 @@ function jobGaps({ jobHealth, appRecords }: PolledFacts): readonly string[] {
   if ('missing' in appRecords) return [gapKey(JOB_FAMILY)];
   return jobHealth
     .filter(isUndecided)
-    .map(({ Namespace, ID }) => gapKey(JOB_FAMILY, jobSubject({ namespace: Namespace, id: ID })));
+    .map(({ Namespace, ID }) => gapKey(JOB_FAMILY, namespacedSubject('job', Namespace, ID).label));
 }
 
 /** A job has not recovered while it is between two attempts, or just because its failed run was garbage-collected. */
@@ -51,13 +51,13 @@ function* ingressGaps({ domains }: RegionFacts): Generator<string> {
     return;
   }
   // An ingress that is not running shows neither its certificates nor its version.
-  if (domains.Address === '') yield* domains.Domains.map(({ Name }) => gapKey('jobs.domains', `domain ${Name}`));
+  if (domains.Address === '') yield* domains.Domains.map(({ Name, Namespace }) => gapKey('jobs.domains', domainSubject(Name, Namespace).label));
   if (domains.Namespaces?.length && domains.traefik === undefined) yield gapKey('jobs.traefik');
 }
 
 /** Lists the agents that were not asked, or have not answered. */
-const silentAgentsIn = ({ nodes, servers, agents }: RegionFacts): readonly string[] => [
+const silentAgentsIn = ({ nodes, servers, agents }: RegionFacts): readonly Subject[] => [
   ...(valueOf(nodes) ?? []).filter((node) => !isConnected(node)).map(nodeSubject),
-  ...(valueOf(servers) ?? []).filter(({ Status }) => Status !== 'alive').map(({ Name }) => `server ${Name}`),
+  ...(valueOf(servers) ?? []).filter(({ Status }) => Status !== 'alive').map(({ Name }) => serverSubject(Name)),
   ...agents.filter(({ settings }) => 'missing' in settings).map(({ subject }) => subject),
 ];

@@ -1,11 +1,12 @@
+import type { AgentMember, NodeListStub } from '@steppe/api';
 import { INSTALLED_VERSION, steppeVersionIn, versionRefusal } from '@steppe/domain/internal';
 import { offsetBetween } from '@steppe/runtime/internal';
 import { shorten } from '@steppe/values';
 import { compareVersionTexts } from '@steppe/values/internal';
 import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
-import { nodeSubject } from '../facts/region-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import { agentAt, nodeSubject, REGION, serverSubject, type Subject } from '../subject.js';
 import {
   diagnosticsOf,
   eachAgent,
@@ -22,7 +23,7 @@ import { expiryFindings } from './expiry-findings.js';
 import { healthFinding, isDiagnosed, repeatsOutage } from './health-findings.js';
 import { clockFindings, MAJORITY, regionClock, SYNCHRONIZE } from './region-clock.js';
 
-/** Names of the health checks of agents that have a check of their own here. */
+/** These health checks of agents are reported by dedicated checks, so `agents.health` leaves them out. */
 const LIMITS = /^(server|client)-process-limits$/;
 const CERTIFICATES = /^(server|client)-certificates$/;
 const CLOCKS = /^(server|client|peer)-clock$/;
@@ -31,55 +32,53 @@ const COVERED = [LIMITS, CERTIFICATES, CLOCKS, /^(storage|schedulers|eval-broker
 /** Steppe's version is the build metadata of the API's. */
 const versionName = (build: string): string => shorten(build.replace(/^.*\+steppe\./, ''));
 
+interface AgentVersion {
+  readonly subject: Subject;
+  readonly running: string;
+  /** The version on the agent's disk, if that is not the running one. */
+  readonly installed: string | undefined;
+  /** Why this program does not support the running version, if it does not. */
+  readonly refusal: string | undefined;
+}
+
+const agentVersion = (subject: Subject, build: string | undefined, installed: string | undefined): AgentVersion => ({
+  subject,
+  running: versionName(build ?? ''),
+  installed,
+  refusal: versionRefusal('It', steppeVersionIn(build)),
+});
+const serverVersion = ({ Name, Tags }: AgentMember): AgentVersion => agentVersion(serverSubject(Name), Tags?.['build'], Tags?.[INSTALLED_VERSION.tag]);
+const nodeVersion = (node: NodeListStub): AgentVersion => agentVersion(nodeSubject(node), node.Version, node.InstalledVersion);
+
+function* judgeVersion({ subject, running, installed, refusal }: AgentVersion, newest: string | undefined): Generator<Finding> {
+  if (refusal !== undefined) {
+    const remedy = 'Follow the manual of that release, and use its command line until then.';
+    yield { severity: 'critical', subject, cause: refusal, remedy };
+    return;
+  }
+  if (newest !== undefined && running !== newest) {
+    const remedy = 'Finish the upgrade: the servers one at a time, then the client agents.';
+    yield { severity: 'warning', subject, cause: `It runs version ${running}, and the newest server ${newest}`, remedy };
+  }
+  if (installed !== undefined) {
+    const cause = `It runs version ${running}, and its installed version is ${shorten(installed)}`;
+    const remedy = 'Run `steppe upgrade` or `steppe-worker upgrade` on its machine, or restart its agent.';
+    yield { severity: 'warning', subject, cause, remedy };
+  }
+}
+
 function versionFindings({ region }: Facts): readonly Outcome[] {
-  const servers = (valueOf(region.servers) ?? [])
-    .filter(({ Status }) => Status === 'alive')
-    .map(({ Name, Tags }) => ({
-      subject: `server ${Name}`,
-      version: versionName(Tags?.['build'] ?? ''),
-      outdated: versionRefusal('It', steppeVersionIn(Tags?.['build'])),
-      installed: Tags?.[INSTALLED_VERSION.tag],
-    }));
-  const nodes = (valueOf(region.nodes) ?? [])
-    .filter(({ Status }) => Status !== 'down')
-    .map((node) => ({
-      subject: nodeSubject(node),
-      version: versionName(node.Version),
-      outdated: versionRefusal('It', steppeVersionIn(node.Version)),
-      installed: node.InstalledVersion,
-    }));
-  const newest = servers
-    .map(({ version }) => version)
-    .toSorted(compareVersionTexts)
-    .at(-1);
-  const differing =
-    newest === undefined
-      ? []
-      : [...servers, ...nodes].filter(({ version, outdated }) => version !== newest && outdated === undefined);
+  const servers = (valueOf(region.servers) ?? []).filter(({ Status }) => Status === 'alive').map(serverVersion);
+  const nodes = (valueOf(region.nodes) ?? []).filter(({ Status }) => Status !== 'down').map(nodeVersion);
+  const newest = servers.map(({ running }) => running).toSorted(compareVersionTexts).at(-1);
   return [
     ...given(region.servers, () => []),
     ...given(region.nodes, () => []),
-    ...[...servers, ...nodes].flatMap(({ subject, outdated: cause }): readonly Finding[] => {
-      const remedy = 'Follow the manual of that release, and use its command line until then.';
-      return cause === undefined ? [] : [{ severity: 'critical', subject, cause, remedy }];
-    }),
-    ...differing.map(
-      ({ subject, version }): Finding => ({
-        severity: 'warning',
-        subject,
-        cause: `It runs version ${version}, and the newest server ${newest}`,
-        remedy: 'Finish the upgrade: the servers one at a time, then the client agents.',
-      }),
-    ),
-    ...[...servers, ...nodes].flatMap(({ subject, version, installed, outdated }): readonly Finding[] => {
-      const cause = `It runs version ${version}, and its installed version is ${shorten(installed ?? '')}`;
-      const remedy = 'Run `steppe upgrade` or `steppe-worker upgrade` on its machine, or restart its agent.';
-      return installed === undefined || outdated !== undefined ? [] : [{ severity: 'warning', subject, cause, remedy }];
-    }),
+    ...[...servers, ...nodes].flatMap((agent) => [...judgeVersion(agent, newest)]),
   ];
 }
 
-const clockWarning = (subject: string, cause: string): Finding => ({
+const clockWarning = (subject: Subject, cause: string): Finding => ({
   severity: 'warning',
   subject,
   cause,
@@ -106,15 +105,15 @@ function skewFindings({ region }: Facts): readonly Outcome[] {
           clockFindings(
             subject,
             offsetBetween(clock, first.clock),
-            `that of ${first.subject}, and no majority shows which is right`,
+            `that of ${first.subject.label}, and no majority shows which is right`,
           ),
         );
-  // What the agents have measured themselves.
+  // Without a disagreement that this machine can see, the agents' own measurements are reported.
   const warnings = [
     ...(valueOf(region.autopilot)?.ClockWarnings ?? []),
     ...region.agents.flatMap((agent) => resultsOf(agent, CLOCKS).map(({ message }) => message)),
   ];
-  const reported = [...new Set(warnings)].map((cause) => clockWarning('the region', cause));
+  const reported = [...new Set(warnings)].map((cause) => clockWarning(REGION, cause));
   return [
     ...(disagreements.length > 0 ? disagreements : reported),
     ...eachAgent(region, diagnosticsOf, (_, { subject }) => [
@@ -133,7 +132,7 @@ const certificateFindings = ({ region, nowMs }: Facts): readonly Outcome[] =>
     const findings = certificates.flatMap((certificate) => expiryFindings(agent.subject, certificate, nowMs));
     return findings.length > 0
       ? findings
-      : resultsOf(agent, CERTIFICATES).map((result) => healthFinding(agent, result));
+      : resultsOf(agent, CERTIFICATES).map((result) => healthFinding(agent.subject, result));
   });
 
 const spaceFindings = ({ region }: Facts): readonly Outcome[] =>
@@ -144,16 +143,15 @@ const spaceFindings = ({ region }: Facts): readonly Outcome[] =>
   );
 
 function healthFindings({ region }: Facts): readonly Outcome[] {
-  const first = { subject: `the agent at ${region.address}`, flag: '' };
   return [
-    // This much needs no token.
+    // The health report of the agent at the address needs no token.
     ...(valueOf(region.health) ?? [])
       .filter((result) => !repeatsOutage(region, result) && !isDiagnosed(region, result))
-      .map((result) => healthFinding(first, result)),
+      .map((result) => healthFinding(agentAt(region.address), result)),
     ...eachAgent(region, diagnosticsOf, ({ checks }, agent) =>
       checks
         .filter((result) => !repeatsOutage(region, result) && !COVERED.some((names) => names.test(result.name)))
-        .map((result) => healthFinding(agent, result)),
+        .map((result) => healthFinding(agent.subject, result)),
     ),
   ];
 }
@@ -167,7 +165,7 @@ export const AGENT_CHECKS: readonly Check[] = [
     id: 'agents.limits',
     judge: ({ region }) =>
       eachAgent(region, diagnosticsOf, (_, agent) =>
-        resultsOf(agent, LIMITS).map((result) => healthFinding(agent, result)),
+        resultsOf(agent, LIMITS).map((result) => healthFinding(agent.subject, result)),
       ),
   },
   { id: 'agents.health', judge: healthFindings },

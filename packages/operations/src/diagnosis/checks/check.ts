@@ -3,6 +3,7 @@ import type { AgentFacts } from '../facts/agent-facts.js';
 import type { Fact } from '../facts/fact.js';
 import type { MachineFacts } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
+import type { Subject } from '../subject.js';
 
 export interface Facts {
   readonly nowMs: number;
@@ -15,21 +16,24 @@ export type Severity = 'critical' | 'warning' | 'info';
 
 export interface Finding {
   readonly severity: Severity;
-  readonly subject: string;
+  readonly subject: Subject;
+  /** The cause without quoted output. Notifications send it to other services. */
   readonly cause: string;
+  /** The cause with the output of a task, plugin or other program, which may contain secrets. Only the doctor prints it. */
+  readonly causeWithOutput?: string | undefined;
   readonly remedy: string;
-  /** Which of its check's `kinds` it is. */
-  readonly kind?: string;
+  /** Distinguishes the problems of a check for programs. It is unset if the check's ID says enough. */
+  readonly kind?: string | undefined;
   /** Tells apart the problems that its check can find with one subject at once, such as two disks. */
   readonly part?: string;
-  /** Replace placeholders such as `NODE_ID` in the remedy, unless the finding is grouped with others. */
+  /** These values replace placeholders such as `NODE_ID` in the remedy, unless the finding is grouped with others. */
   readonly values?: Readonly<Record<string, string>>;
 }
 
-/** Something that a check could not see. */
+/** Data that a check needed, and could not get. */
 export interface Gap {
-  /** Empty for everything. */
-  readonly subject: string;
+  /** It is unset if the check could not see anything. */
+  readonly subject?: Subject | undefined;
   readonly reason: string;
 }
 
@@ -40,11 +44,11 @@ export type Checked<T extends Outcome> = T & { readonly check: string };
 
 /** A pure function of the facts. It has passed if it returns nothing. */
 export interface Check {
-  /** Stable, because people skip checks and route alerts by it. */
+  /** The ID must stay stable, because people skip checks and route alerts by it. */
   readonly id: string;
-  /** One kind for each remedy of the check. Each needs a test in test/src/remedies. */
+  /** The check has one kind for each of its remedies, and each needs a test in test/src/remedies. */
   readonly kinds?: readonly string[];
-  /** Default: always. */
+  /** A check without this function always applies. */
   readonly applies?: (facts: Facts) => boolean;
   /** Whether its gaps are only notes, because it needs more rights than the manual asks for. */
   readonly isOptional?: boolean;
@@ -67,14 +71,20 @@ export const withRemedies = <Kind extends string>(
   judge: (facts) => judge(facts).map((each) => ('kind' in each ? { ...each, remedy: remedies[each.kind] } : each)),
 });
 
-/** The last argument of a command in a remedy, which must not read as a flag. */
+/** Returns the causes of a finding whose explanation ends with the output of another program. */
+export const quoting = (cause: string, output: string): Pick<Finding, 'cause' | 'causeWithOutput'> => ({
+  cause,
+  causeWithOutput: `${cause}: ${output}`,
+});
+
+/** Quotes the last argument of a command in a remedy, so that it is not taken for a flag. */
 export const operand = (id: string): string => `${id.startsWith('-') ? '-- ' : ''}${shellWord(id)}`;
 
 /** Judges a fact, or reports that it is missing. */
 export const given = <T, const Found extends readonly object[]>(
   fact: Fact<T>,
   judge: (value: T) => Found,
-  subject = '',
+  subject?: Subject,
 ): readonly (Found[number] | Gap)[] => ('value' in fact ? judge(fact.value) : [{ subject, reason: fact.missing }]);
 
 /** Judges one fact of every agent that was asked, and reports the agents that could not even be listed. */
@@ -99,8 +109,8 @@ export function eachServer<T, const Found extends readonly object[]>(
   return eachAgent({ ...region, nodes: { value: [] }, agents: region.agents.filter(isServer) }, factOf, judge);
 }
 
-export const isServer = ({ flag, settings }: AgentFacts): boolean =>
-  'value' in settings ? settings.value.memberName !== '' : flag.startsWith('-server-id');
+export const isServer = ({ subject, settings }: AgentFacts): boolean =>
+  'value' in settings ? settings.value.memberName !== '' : subject.kind === 'server';
 
 export const settingsOf = ({ settings }: AgentFacts): AgentFacts['settings'] => settings;
 export const diagnosticsOf = ({ diagnostics }: AgentFacts): AgentFacts['diagnostics'] => diagnostics;

@@ -2,8 +2,8 @@ import type { CSIPlugin, CSIVolumeListStub, NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { shorten } from '@steppe/values';
 import { valueOf } from '../facts/fact.js';
-import { nodeSubject } from '../facts/region-facts.js';
-import { given, operand, withRemedies, type Check, type Diagnosis, type Facts } from './check.js';
+import { namespacedSubject, nodeSubject, OTHER_NAMESPACES, type Subject } from '../subject.js';
+import { given, operand, quoting, withRemedies, type Check, type Diagnosis, type Facts } from './check.js';
 
 const PLUGIN_REMEDIES = {
   unhealthy:
@@ -32,17 +32,17 @@ function judgePlugin(
     ['controller', plugin.Controllers, plugin.ControllersExpected - plugin.ControllersHealthy, plugin.ControllerJobs],
     ['node', plugin.Nodes, plugin.NodesExpected - plugin.NodesHealthy, plugin.NodeJobs],
   ] as const;
-  const names = new Map(nodes.map((node) => [node.ID, nodeSubject(node)]));
+  const names = new Map(nodes.map((node) => [node.ID, nodeSubject(node).label]));
   return services.flatMap(([type, instances, shortfall, jobs]): Diagnosis<keyof typeof PLUGIN_REMEDIES>[] => {
-    const subject = `${type} plugin ${shorten(plugin.ID)}`;
+    const subject: Subject = { kind: 'plugin', label: `${type} plugin ${shorten(plugin.ID)}`, id: plugin.ID };
     const unhealthy = Object.entries(instances ?? {})
       .filter(([, { Healthy }]) => !Healthy)
       .map(
         ([id, { AllocID, HealthDescription }]): Diagnosis<'unhealthy'> => ({
           kind: 'unhealthy',
           severity: 'warning',
-          subject: `${subject} on ${names.get(id) ?? `node ${id.slice(0, 8)}`}`,
-          cause: `It is unhealthy: ${HealthDescription}`,
+          subject: { ...subject, label: `${subject.label} on ${names.get(id) ?? `node ${id.slice(0, 8)}`}` },
+          ...quoting('It is unhealthy', HealthDescription),
           values: { ALLOC_ID: operand(AllocID) },
         }),
       );
@@ -55,18 +55,17 @@ function judgePlugin(
   });
 }
 
-function* problemsOf(volume: CSIVolumeListStub): Generator<readonly [keyof typeof VOLUME_REMEDIES, cause: string]> {
+type VolumeProblem = Pick<Diagnosis<keyof typeof VOLUME_REMEDIES>, 'kind' | 'cause' | 'causeWithOutput'>;
+
+function* problemsOf(volume: CSIVolumeListStub): Generator<VolumeProblem> {
   const plugin = `plugin ${shorten(volume.PluginID)}`;
-  if (volume.NodesHealthy === 0) yield ['no-plugin', `It cannot be mounted, because ${plugin} is healthy on no node`];
-  if (volume.ControllerRequired && volume.ControllersHealthy === 0)
-    yield ['no-controller', `Its ${plugin} has no healthy controller`];
-  if (volume.Deleting) yield ['deleting', 'Its deletion has not finished, and jobs cannot use it'];
+  if (volume.NodesHealthy === 0) yield { kind: 'no-plugin', cause: `It cannot be mounted, because ${plugin} is healthy on no node` };
+  if (volume.ControllerRequired && volume.ControllersHealthy === 0) yield { kind: 'no-controller', cause: `Its ${plugin} has no healthy controller` };
+  if (volume.Deleting) yield { kind: 'deleting', cause: 'Its deletion has not finished, and jobs cannot use it' };
   for (const { NodeName, Status, Problem } of volume.Attachments ?? []) {
     if (Problem === '' || Status === 'attached') continue;
-    yield [
-      Status,
-      `It is still ${Status} ${Status === 'attaching' ? 'to' : 'from'} node ${shorten(NodeName)}: ${Problem}`,
-    ];
+    const cause = `It is still ${Status} ${Status === 'attaching' ? 'to' : 'from'} node ${shorten(NodeName)}`;
+    yield { kind: Status, ...quoting(cause, Problem) };
   }
 }
 
@@ -87,16 +86,15 @@ export const CSI_CHECKS: readonly Check[] = [
   withRemedies('csi.volumes', VOLUME_REMEDIES, ({ region }) =>
     given(region.csiVolumes, (volumes) => [
       ...volumes.flatMap((volume) =>
-        Array.from(problemsOf(volume), ([kind, cause]) => ({
-          kind,
+        Array.from(problemsOf(volume), (problem) => ({
+          ...problem,
           severity: 'warning' as const,
-          subject: `volume ${shorten(volume.ID)} in ${volume.Namespace}`,
-          cause,
+          subject: namespacedSubject('volume', volume.Namespace, volume.ID),
           values: { NAMESPACE: shellWord(volume.Namespace), VOLUME_ID: operand(volume.ID) },
         })),
       ),
       // Whoever lists the jobs of a namespace lists its volumes too.
-      ...given(region.seesAllJobs, () => [], 'other namespaces'),
+      ...given(region.seesAllJobs, () => [], OTHER_NAMESPACES),
     ]),
   ),
 ];

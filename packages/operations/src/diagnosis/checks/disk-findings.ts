@@ -1,5 +1,6 @@
 import type { DiskSpace } from '@steppe/config/internal';
 import { formatBytes } from '@steppe/values/internal';
+import type { Subject } from '../subject.js';
 import type { Finding, Severity } from './check.js';
 
 const GIB = 2 ** 30;
@@ -15,7 +16,7 @@ function inodeSeverity({ inodes, freeInodes }: DiskSpace): Severity | undefined 
   return freeInodes < 0.1 * inodes ? 'warning' : undefined;
 }
 
-export function diskFindings(subject: string, disk: DiskSpace): readonly Finding[] {
+export function diskFindings(subject: Subject, disk: DiskSpace): readonly Finding[] {
   const { path, sizeBytes, availableBytes, inodes, freeInodes } = disk;
   const finding = (severity: Severity | undefined, free: string, remedy: string): readonly Finding[] =>
     severity === undefined

@@ -9,7 +9,16 @@ import {
 } from '@steppe/apps/internal';
 import { shellWord } from '@steppe/command-line';
 import { INGRESS_JOB } from '@steppe/domain/internal';
-import { given, type Check, type Outcome } from './check.js';
+import { domainSubject, INGRESS, namespaceSubject } from '../subject.js';
+import { given, quoting, type Check, type Finding, type Outcome } from './check.js';
+
+type Domain = DomainFacts['Domains'][number];
+type Validity = Parameters<typeof certificateProblem>[0];
+
+interface FaultyCertificate extends Omit<DomainFacts['certificates'][string], 'validity'> {
+  readonly validity: Validity;
+  readonly problem: string;
+}
 
 const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
@@ -23,29 +32,28 @@ const HAZARDS = {
 
 function judgeIngress({ Namespaces: [namespace], Address, HasController, ...facts }: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
-  const subject = 'ingress';
   if (Address === '') {
     const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
-    return [{ severity: 'critical', subject, cause: 'It is not running, so no domain answers', remedy }];
+    return [{ severity: 'critical', subject: INGRESS, cause: 'It is not running, so no domain answers', remedy }];
   }
   const hazard = HasController ? facts.hazard : 'no-controller';
   if (hazard === undefined) return [];
   const remedy = `Run \`${enable(namespace)}${hazard === 'old-image' ? ' -update' : ''}\`, which restarts it, and keeps its settings and certificates.`;
-  return [{ severity: 'warning', subject, cause: HAZARDS[hazard], remedy }];
+  return [{ severity: 'warning', subject: INGRESS, cause: HAZARDS[hazard], remedy }];
 }
 
-const judgeShares = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
+const judgeQuotas = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
   Shares.flatMap((share): readonly Outcome[] => {
     const { excess, loss } = quotaProblem(share) ?? {};
     if (excess === undefined) return [];
     const cause = `It exceeds its share of the ingress, which ${loss === undefined ? 'refuses jobs that add to that' : `leaves out ${loss}`}`;
-    return [{ severity: 'warning', subject: `namespace ${share.Namespace}`, cause, remedy: `The ${excess}.` }];
+    return [{ severity: 'warning', subject: namespaceSubject(share.Namespace), cause, remedy: `The ${excess}.` }];
   });
 
-function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number], nowMs: number): readonly Outcome[] {
-  const { Namespaces, HasController, certificates } = ingress;
+function judgeDomain(ingress: DomainFacts, domain: Domain, nowMs: number): readonly Outcome[] {
+  const { Namespaces, certificates } = ingress;
   const { Name, Namespace, App, Taken } = domain;
-  const subject = `domain ${Name}`;
+  const subject = domainSubject(Name, Namespace);
   const warning = (cause: string, remedy: string): readonly Outcome[] => [
     { severity: 'warning', subject, cause, remedy },
   ];
@@ -61,35 +69,39 @@ function judgeDomain(ingress: DomainFacts, domain: DomainFacts['Domains'][number
     );
   const facts = certificates[Name];
   if (facts === undefined) return [];
-  const { source, error, isWaiting } = facts;
-  const judge = (validity: Parameters<typeof certificateProblem>[0]): readonly Outcome[] => {
+  const judge = (validity: Validity): readonly Outcome[] => {
     const problem =
       certificateProblem(validity, nowMs) ??
-      (source === 'earlier' ? 'still has the certificate of an earlier ACME server' : undefined);
+      (facts.source === 'earlier' ? 'still has the certificate of an earlier ACME server' : undefined);
     if (problem === undefined) return [];
     const severity = (validity?.untilMs ?? 0) > nowMs ? 'warning' : 'critical';
-    if (validity === null && error === undefined && isWaiting !== true && leavesOutDomains(ingress, Namespace, App)) {
-      const remedy = `Remove domains, or raise the share with \`${enable(Namespace)} -max-domains=COUNT\`.`;
-      return [
-        { severity, subject, cause: `It is not served, and the share leaves out domains of the app ${App}`, remedy },
-      ];
-    }
-    if (source === 'own')
-      return [
-        { severity, subject, cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' },
-      ];
-    if (isWaiting === true && error === undefined) {
-      const remedy = `Wait for the next hour, or raise its share with \`${enable(Namespace)} -max-orders=COUNT\`.`;
-      return [{ severity, subject, cause: `It ${problem}, and ${ORDER_IS_WAITING}`, remedy }];
-    }
-    const cause =
-      error === undefined ? `It ${problem}. The ingress may still be asking for one` : `It ${problem}: ${error}`;
-    const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${HasController ? REORDER_COMMAND : enable(Namespace)}\`, up to four times an hour.`;
-    return [{ severity, subject, cause, remedy }];
+    return [{ severity, subject, ...explainCertificate(ingress, domain, { ...facts, validity, problem }) }];
   };
   return given(facts.validity, judge, subject);
 }
 
+function explainCertificate(
+  ingress: DomainFacts,
+  { Namespace, App }: Domain,
+  { validity, problem, source, error, isWaiting }: FaultyCertificate,
+): Pick<Finding, 'cause' | 'causeWithOutput' | 'remedy'> {
+  if (validity === null && error === undefined && isWaiting !== true && leavesOutDomains(ingress, Namespace, App)) {
+    const remedy = `Remove domains, or raise the share with \`${enable(Namespace)} -max-domains=COUNT\`.`;
+    return { cause: `It is not served, and the share leaves out domains of the app ${App}`, remedy };
+  }
+  if (source === 'own') return { cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' };
+  if (isWaiting === true && error === undefined) {
+    const remedy = `Wait for the next hour, or raise its share with \`${enable(Namespace)} -max-orders=COUNT\`.`;
+    return { cause: `It ${problem}, and ${ORDER_IS_WAITING}`, remedy };
+  }
+  const reorder = ingress.HasController ? REORDER_COMMAND : enable(Namespace);
+  const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${reorder}\`, up to four times an hour.`;
+  return error === undefined
+    ? { cause: `It ${problem}. The ingress may still be asking for one`, remedy }
+    : { ...quoting(`It ${problem}`, error), remedy };
+}
+
+/** Checks the ingress, the quotas of its namespaces, and the certificate of each domain. */
 export const DOMAIN_CHECK: Check = {
   id: 'jobs.domains',
   applies: ({ region: { domains } }) => domains !== undefined && domains.Domains.length + domains.Namespaces.length > 0,
@@ -98,7 +110,7 @@ export const DOMAIN_CHECK: Check = {
       ? []
       : [
           ...judgeIngress(domains),
-          ...judgeShares(domains),
+          ...judgeQuotas(domains),
           ...domains.Domains.flatMap((each) => judgeDomain(domains, each, nowMs)),
         ],
 };

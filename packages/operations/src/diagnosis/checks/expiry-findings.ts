@@ -1,5 +1,6 @@
 import { formatSpan } from '@steppe/command-line/internal';
 import type { Expiring } from '../facts/tls-files.js';
+import type { Subject } from '../subject.js';
 import type { Finding } from './check.js';
 
 const DAY_MS = 86_400_000;
@@ -20,10 +21,10 @@ const REMEDIES = {
     'Restart the agent, which then renews it. If that fails, run `steppe join` on its machine again, with a new token.',
 };
 
-export const expiryFindings = (subject: string, certificate: Expiring, nowMs: number): readonly Finding[] =>
+export const expiryFindings = (subject: Subject, certificate: Expiring, nowMs: number): readonly Finding[] =>
   judgeExpiry(subject, certificate, nowMs).map((finding) => ({ ...finding, part: certificate.kind }));
 
-function judgeExpiry(subject: string, certificate: Expiring, nowMs: number): readonly Finding[] {
+function judgeExpiry(subject: Subject, certificate: Expiring, nowMs: number): readonly Finding[] {
   const { kind, file, startsMs, expiresMs, renewsItself } = certificate;
   const leftMs = expiresMs - nowMs;
   const named = `The ${kind} in ${file}`;

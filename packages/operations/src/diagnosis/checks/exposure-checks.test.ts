@@ -16,7 +16,7 @@ function judge(...machines: readonly Machine[]): readonly string[] {
     const publicAddresses = outer === undefined ? [] : [outer];
     const ports = port === undefined ? [] : [{ job: 'default/web', label: 'http', address, isPrivate: true, ...port }];
     return {
-      subject: address,
+      subject: { label: address },
       settings: {
         value: { nodeId: address, memberName: '', publicAddresses, openAddresses: isOpen ? publicAddresses : [] },
       },
@@ -27,7 +27,7 @@ function judge(...machines: readonly Machine[]): readonly string[] {
   const nodes = { value: machines.map(({ address }) => ({ ID: address, Address: address, Status: 'ready' })) };
   const facts = { region: { servers: { value: [] }, nodes, agents } } as unknown as Facts;
   return EXPOSURE_CHECKS.flatMap((check) => check.judge(facts)).map((each) =>
-    'severity' in each ? `${each.severity} ${each.kind} ${each.subject}` : each.reason,
+    'severity' in each ? `${each.severity} ${each.kind} ${each.subject.label}` : each.reason,
   );
 }
 

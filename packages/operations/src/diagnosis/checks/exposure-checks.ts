@@ -5,6 +5,7 @@ import type { AgentFacts, AgentSettings } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import type { TaskPort } from '../facts/task-ports.js';
+import type { Subject } from '../subject.js';
 import { eachAgent, settingsOf, type Check, type Finding } from './check.js';
 
 const UNLESS = 'unless a firewall outside Steppe prevents that';
@@ -22,7 +23,7 @@ const REMEDIES = {
 } as const;
 
 /** A provider's firewall may make each of these harmless, so none of them affects the exit code. */
-const finding = (kind: keyof typeof REMEDIES, subject: string, cause: string): Finding => ({
+const finding = (kind: keyof typeof REMEDIES, subject: Subject, cause: string): Finding => ({
   severity: 'info',
   kind,
   subject,

@@ -1,7 +1,9 @@
-import type { AgentFacts, CheckResult } from '../facts/agent-facts.js';
+import { shellWord } from '@steppe/command-line';
+import type { CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { hasCode, saysNoLeader } from '../facts/health-codes.js';
 import type { RegionFacts } from '../facts/region-facts.js';
+import type { Subject } from '../subject.js';
 import type { Finding } from './check.js';
 import { explainsOutage } from './quorum.js';
 
@@ -10,19 +12,25 @@ const LOG = 'steppe monitor -tail=100 -follow=false';
 const SLOW_DOWN =
   'Slow down or stop that caller. For a token, `steppe acl token info ACCESSOR` shows whose it is, and `steppe acl token delete ACCESSOR` ends its access.';
 
-export const healthFinding = (
-  { subject, flag }: Pick<AgentFacts, 'subject' | 'flag'>,
-  result: CheckResult,
-): Finding => ({
-  severity: result.isFailed ? 'critical' : 'warning',
-  subject,
-  part: result.name,
-  cause: result.message,
-  remedy: hasCode(result, 'OVERLOADED')
-    ? SLOW_DOWN
-    : `Remove the cause. The agent's log has the details; read it on its machine, or with \`${LOG}${flag.replace(/^(.+?)=.*/, ' $1=AGENT')}\`.`,
-  values: { AGENT: flag.replace(/^.*?=/, '') },
-});
+/** Returns the flag that makes `steppe monitor` read the log of an agent. The agent at the address needs none. */
+export function agentFlag({ kind }: Subject, value: string): string {
+  return kind === 'server' || kind === 'node' ? `-${kind}-id=${value}` : '';
+}
+
+/** Turns a failed health check of an agent into a finding. */
+export function healthFinding(subject: Subject, result: CheckResult): Finding {
+  const command = `${LOG} ${agentFlag(subject, 'AGENT')}`.trimEnd();
+  return {
+    severity: result.isFailed ? 'critical' : 'warning',
+    subject,
+    part: result.name,
+    cause: result.message,
+    remedy: hasCode(result, 'OVERLOADED')
+      ? SLOW_DOWN
+      : `Remove the cause. The agent's log has the details; read it on its machine, or with \`${command}\`.`,
+    values: { AGENT: shellWord(subject.id ?? '') },
+  };
+}
 
 const isDamage = (result: CheckResult): boolean => hasCode(result, 'ETCD_DATA_DAMAGED');
 

@@ -6,7 +6,7 @@ import { ISOLATION_CHECK } from './isolation-check.js';
 const gapsOf = (codes?: readonly string[]): unknown => codes?.map((code) => ({ code, detail: 'the detail' }));
 
 function judge(codes?: readonly string[], { isDev = false, local = [] as string[] } = {}): readonly Outcome[] {
-  const agent = { subject: 'node a', settings: { value: { isDev, nodeId: 'a' } }, isolation: { value: gapsOf(codes) } };
+  const agent = { subject: { label: 'node a' }, settings: { value: { isDev, nodeId: 'a' } }, isolation: { value: gapsOf(codes) } };
   const region = { servers: { value: [] }, nodes: { value: [] }, agents: [agent] };
   return ISOLATION_CHECK.judge({ region, machine: { agents: [{ isolation: gapsOf(local) }] } } as unknown as Facts);
 }
@@ -25,12 +25,12 @@ test('an agent without root is reported once for what follows from that', () => 
 
 test('a node passes only if it has looked and found nothing', () => {
   expect(judge([])).toEqual([]);
-  expect(judge()).toEqual([{ subject: 'node a', reason: NOT_SUPPORTED }]);
+  expect(judge()).toEqual([{ subject: { label: 'node a' }, reason: NOT_SUPPORTED }]);
   expect(judge(['UNKNOWN'])).toMatchObject([{ reason: 'the detail' }]);
 });
 
 test('secrets on the disk of this machine are reported once, also if its agent does not tell', () => {
   const local = ['SECRETS_ON_DISK'];
-  expect(judge(undefined, { local })[0]).toMatchObject({ subject: 'this machine', severity: 'warning' });
-  expect(judge(local, { local })).toMatchObject([{ subject: 'node a' }]);
+  expect(judge(undefined, { local })[0]).toMatchObject({ subject: { kind: 'machine' }, severity: 'warning' });
+  expect(judge(local, { local })).toMatchObject([{ subject: { label: 'node a' } }]);
 });

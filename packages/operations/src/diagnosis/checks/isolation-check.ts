@@ -3,6 +3,7 @@ import { shellWord } from '@steppe/command-line';
 import type { AgentFacts, AgentSettings, ReportedGap } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import { MACHINE, type Subject } from '../subject.js';
 import { eachAgent, given, settingsOf, type Check, type Finding, type Outcome } from './check.js';
 
 type Advice = Pick<Finding, 'cause' | 'remedy'> & { readonly isMinor?: boolean };
@@ -93,7 +94,7 @@ const ADVICE: ReadonlyMap<string, Advice> = new Map(
 );
 const IMPLIED_WITHOUT_ROOT: ReadonlySet<string> = new Set(['NO_TMPFS', 'SECRETS_ON_DISK', 'NO_SANDBOX']);
 
-function outcomeOf(subject: string, { code, detail }: ReportedGap, isExpected: boolean): Outcome {
+function outcomeOf(subject: Subject, { code, detail }: ReportedGap, isExpected: boolean): Outcome {
   if (code === 'UNKNOWN') return { subject, reason: detail };
   const {
     cause,
@@ -131,11 +132,11 @@ export const ISOLATION_CHECK: Check = {
     const reported = new Set(
       region.agents.flatMap(({ isolation }) => (isolation && valueOf(isolation)) ?? []).map(({ detail }) => detail),
     );
-    // The directories of this machine tell without a token, and about an agent of any version.
+    // The directories of this machine reveal some gaps without a token, and for an agent of any version.
     const local = machine.agents.flatMap(({ isolation = [], cgroups }) =>
       isolation
         .filter(({ detail }) => !reported.has(detail))
-        .map((gap) => outcomeOf('this machine', gap, cgroups === 'not-root')),
+        .map((gap) => outcomeOf(MACHINE, gap, cgroups === 'not-root')),
     );
     return [...local, ...eachAgent(region, settingsOf, judgeNode)];
   },

@@ -6,6 +6,7 @@ import { compareVersionTexts } from '@steppe/values/internal';
 import { valueOf } from '../facts/fact.js';
 import { hasCode } from '../facts/health-codes.js';
 import type { Cgroups, InstalledAgent } from '../facts/machine-facts.js';
+import { agentOf, fileSubject, MACHINE } from '../subject.js';
 import { given, type Check, type Facts, type Finding, type Outcome } from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
@@ -13,9 +14,9 @@ import { isDiagnosed, repeatsOutage } from './health-findings.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
 import { leftFinding, silenceFinding, SILENCE_KINDS, unfinishedFinding } from './silent-agent.js';
 
-const MACHINE = 'this machine';
 const OLDEST_NODE: readonly [major: number, minor: number] = [20, 19];
-/** Warnings of a configuration that other checks cover. */
+const OLDEST_MAINTAINED_NODE = 22;
+/** Other checks cover these warnings about a configuration. */
 const COVERED = /mTLS is not configured|Bootstrap mode|Number of bootstrap servers/;
 
 const CUT_OFF =
@@ -40,10 +41,8 @@ const CGROUP_PROBLEMS: Readonly<Record<Exclude<Cgroups, 'usable'>, Pick<Finding,
   'not-root': { severity: 'info', cause: 'This user may not create cgroups', remedy: 'Run the client agent as root.' },
 };
 
-const subjectOf = ({ paths }: Pick<InstalledAgent, 'paths'>): string => paths.join(', ');
-
-/** A check of each agent that is configured on this machine. */
-const ofInstalled = (
+/** Defines a check of each agent that is configured on this machine. */
+const installedAgentCheck = (
   id: string,
   judge: (agent: InstalledAgent, facts: Facts) => readonly Outcome[],
   concerns: (agent: InstalledAgent) => boolean = () => true,
@@ -54,7 +53,7 @@ const ofInstalled = (
     ...facts.machine.installations.flatMap((installation) =>
       'value' in installation.loaded
         ? []
-        : { subject: subjectOf(installation), reason: 'the configuration was not loaded' },
+        : { subject: fileSubject(installation.paths), reason: 'the configuration was not loaded' },
     ),
     ...facts.machine.agents.flatMap((agent) => judge(agent, facts)),
   ],
@@ -69,29 +68,29 @@ function nodeFindings({ machine: { nodeVersion } }: Facts): readonly Outcome[] {
       { ...finding, severity: 'critical', cause: `Node.js ${nodeVersion} is older than ${OLDEST_NODE.join('.')}` },
     ];
   }
-  return major < 22
+  return major < OLDEST_MAINTAINED_NODE
     ? [{ ...finding, severity: 'info', cause: `Node.js ${nodeVersion} gets no more security fixes` }]
     : [];
 }
 
 const configFindings = ({ machine }: Facts): readonly Outcome[] =>
   machine.installations.flatMap(({ paths, loaded, isForbidden }): readonly Outcome[] => {
-    const subject = subjectOf({ paths });
+    const subject = fileSubject(paths);
     const remedy = `Correct it, and check it with \`${machine.program} config validate ${paths.map((path) => shellWord(path)).join(' ')}\`.`;
     if ('missing' in loaded) {
       return [
         isForbidden
           ? { subject, reason: 'permission denied: run this command as root' }
-          : { severity: 'critical', subject, cause: loaded.missing, remedy },
+          : { severity: 'critical', subject, cause: 'The configuration cannot be loaded', causeWithOutput: loaded.missing, remedy },
       ];
     }
     return loaded.value.warnings
       .filter((warning) => !COVERED.test(warning))
-      .map((warning) => ({ severity: 'warning', subject, cause: warning.replace(/^WARNING: /, ''), remedy }));
+      .map((warning) => ({ severity: 'warning', subject, cause: 'The configuration causes a warning', causeWithOutput: warning.replace(/^WARNING: /, ''), remedy }));
   });
 
 function certificateFindings(agent: InstalledAgent, { nowMs }: Facts): readonly Outcome[] {
-  const subject = subjectOf(agent);
+  const subject = fileSubject(agent.paths);
   const remedy =
     agent.setup === undefined
       ? "Use the region's CA, and a certificate with its key from one `steppe tls cert create`."
@@ -109,31 +108,22 @@ function certificateFindings(agent: InstalledAgent, { nowMs }: Facts): readonly 
 }
 
 const keyFindings = ({ secretFiles }: InstalledAgent): readonly Outcome[] =>
-  secretFiles.flatMap(({ path: subject, mode }) =>
-    given(
-      mode,
-      (bits) => {
-        if (bits === null) {
-          return [
-            {
-              severity: 'critical',
-              subject,
-              cause: 'The file does not exist',
-              remedy: 'Restore it, or correct its path in the configuration.',
-            },
-          ];
-        }
-        if ((bits & 0o007) === 0) return [];
-        const cause = `It contains a secret, and its mode ${bits.toString(8)} gives every user access`;
-        const remedy = "Give it to the agent's user or group, and run `chmod o-rwx FILE`.";
-        return [{ severity: 'warning', subject, cause, remedy, values: { FILE: shellWord(subject) } }];
-      },
-      subject,
-    ),
-  );
+  secretFiles.flatMap(({ path, mode }) => given(mode, (bits) => judgeSecretFile(path, bits), fileSubject([path])));
+
+function judgeSecretFile(path: string, mode: number | null): readonly Finding[] {
+  const subject = fileSubject([path]);
+  if (mode === null) {
+    const remedy = 'Restore it, or correct its path in the configuration.';
+    return [{ severity: 'critical', subject, cause: 'The file does not exist', remedy }];
+  }
+  if ((mode & 0o007) === 0) return [];
+  const cause = `It contains a secret, and its mode ${mode.toString(8)} gives every user access`;
+  const remedy = "Give it to the agent's user or group, and run `chmod o-rwx FILE`.";
+  return [{ severity: 'warning', subject, cause, remedy, values: { FILE: shellWord(path) } }];
+}
 
 function etcdFindings(agent: InstalledAgent): readonly Outcome[] {
-  const subject = subjectOf(agent);
+  const subject = fileSubject(agent.paths);
   const remedy =
     'On Debian 12, Ubuntu 24.04 and newer, run `apt-get install etcd-server` and `systemctl disable --now etcd`: the server starts etcd itself. Elsewhere, put the `etcd` of a release of the etcd project into /usr/local/bin.';
   return given(
@@ -152,7 +142,7 @@ function cgroupFindings({ cgroups = 'usable' }: InstalledAgent): readonly Outcom
 }
 
 function agentFindings(agent: InstalledAgent, { region, machine }: Facts): readonly Outcome[] {
-  const subject = `the agent of ${subjectOf(agent)}`;
+  const subject = agentOf(agent.paths);
   const unit = agent.role === 'server' ? 'steppe' : 'steppe-worker';
   const output = agent.setup === undefined ? 'the output of the agent' : `${agent.dataDir}/agent.log`;
   const log = `Its log has the details: \`journalctl -u ${unit}\`, or ${output}.`;
@@ -192,7 +182,7 @@ function versionFindings(agent: InstalledAgent, { machine: { program } }: Facts)
   return [
     {
       severity: 'warning',
-      subject: `the agent of ${subjectOf(agent)}`,
+      subject: agentOf(agent.paths),
       cause: `It runs version ${version}, and the installed ${program} is ${BUILD.steppeVersion}`,
       remedy: isNewer ? `Install version ${version} of ${program}.` : outdated === undefined ? upgrade : `${outdated}.`,
     },
@@ -210,20 +200,20 @@ function ownClockFindings({ region, machine }: Facts): readonly Outcome[] {
   if (findings.length > 0)
     return isDecisive ? findings : findings.map((finding) => ({ ...finding, severity: 'warning' }));
   if (majority !== undefined) return [];
-  return given(region.servers, () => [{ subject: '', reason: 'no majority of the servers has told the same time' }]);
+  return given(region.servers, () => [{ reason: 'no majority of the servers has told the same time' }]);
 }
 
 export const MACHINE_CHECKS: readonly Check[] = [
   { id: 'machine.nodejs', judge: nodeFindings },
   { id: 'machine.config', applies: ({ machine }) => machine.installations.length > 0, judge: configFindings },
-  ofInstalled('machine.certificates', certificateFindings, ({ tls }) => tls !== undefined),
-  ofInstalled('machine.keys', keyFindings),
-  ofInstalled('machine.etcd', etcdFindings, ({ etcdProblem }) => etcdProblem !== undefined),
-  ofInstalled('machine.disk', (agent) =>
-    given(agent.disks, (disks) => disks.flatMap((disk) => diskFindings(MACHINE, disk)), subjectOf(agent)),
+  installedAgentCheck('machine.certificates', certificateFindings, ({ tls }) => tls !== undefined),
+  installedAgentCheck('machine.keys', keyFindings),
+  installedAgentCheck('machine.etcd', etcdFindings, ({ etcdProblem }) => etcdProblem !== undefined),
+  installedAgentCheck('machine.disk', (agent) =>
+    given(agent.disks, (disks) => disks.flatMap((disk) => diskFindings(MACHINE, disk)), fileSubject(agent.paths)),
   ),
-  ofInstalled('machine.cgroups', cgroupFindings, ({ cgroups }) => cgroups !== undefined),
-  { ...ofInstalled('machine.agent', agentFindings), kinds: SILENCE_KINDS },
-  ofInstalled('machine.version', versionFindings, ({ version }) => version !== undefined),
+  installedAgentCheck('machine.cgroups', cgroupFindings, ({ cgroups }) => cgroups !== undefined),
+  { ...installedAgentCheck('machine.agent', agentFindings), kinds: SILENCE_KINDS },
+  installedAgentCheck('machine.version', versionFindings, ({ version }) => version !== undefined),
   { id: 'machine.clock', judge: ownClockFindings },
 ];

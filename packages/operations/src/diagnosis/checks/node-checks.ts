@@ -1,11 +1,12 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
 import { COPY_NOTICE, DISK_PRESSURE_PREFIX, KEPT_DATA_NOTICE, MISSING_VOLUMES_NOTICE } from '@steppe/domain/internal';
-import { shorten } from '@steppe/values';
-import { hasLeft, nodeSubject } from '../facts/region-facts.js';
-import { given, withRemedies, type Check, type Diagnosis } from './check.js';
+import { isConnected, nodeConditions } from '../conditions/node-conditions.js';
+import { hasLeft } from '../facts/region-facts.js';
+import { nodeSubject, REGION } from '../subject.js';
+import { given, quoting, withRemedies, type Check, type Diagnosis } from './check.js';
 
-type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause' | 'part'>;
+type Problem<Kind extends string> = Pick<Diagnosis<Kind>, 'kind' | 'severity' | 'cause' | 'causeWithOutput' | 'part'>;
 
 export const START_AGENT =
   "Run `steppe-worker start` on the node's machine; if that fails, `steppe-worker doctor` there says why. The program steppe has both commands too.";
@@ -39,11 +40,6 @@ const DRIVERS = {
   unhealthy: 'Repair what the driver needs, such as its container engine. The node notices that by itself.',
 };
 
-/** A node chooses how many drivers it reports. */
-const MAX_DRIVERS = 16;
-
-export const isConnected = ({ Status }: NodeListStub): boolean => Status === 'ready' || Status === 'initializing';
-
 /** Returns a function that finds the ready node which has joined under the name of an absent one. */
 export function successorFinder(nodes: readonly NodeListStub[]): (node: NodeListStub) => NodeListStub | undefined {
   const ready = nodes.filter(({ Status }) => Status === 'ready').toSorted((a, b) => a.CreateIndex - b.CreateIndex);
@@ -64,7 +60,7 @@ const findingOf = <Kind extends string>(node: NodeListStub, problem: Problem<Kin
   values: { NODE_ID: shellWord(node.ID) },
 });
 
-const ofConnected = <Kind extends string>(
+const connectedNodeCheck = <Kind extends string>(
   id: string,
   remedies: Readonly<Record<Kind, string>>,
   judge: (node: NodeListStub) => readonly Problem<Kind>[],
@@ -77,47 +73,38 @@ const ofConnected = <Kind extends string>(
 
 function downFindings(nodes: readonly NodeListStub[]): readonly Diagnosis<keyof typeof DOWN>[] {
   if (nodes.length === 0)
-    return [{ kind: 'none', severity: 'info', subject: 'the region', cause: 'It has no nodes, so no job can run' }];
+    return [{ kind: 'none', severity: 'info', subject: REGION, cause: 'It has no nodes, so no job can run' }];
   const isOutage = !nodes.some(isConnected);
   const successorOf = successorFinder(nodes);
-  return nodes
-    .filter((node) => !isConnected(node))
-    .map((node) => {
-      if (hasLeft(node)) return findingOf(node, { kind: 'left', severity: 'info', cause: 'It has left the cluster' });
-      const successor = successorOf(node);
-      if (successor !== undefined) {
-        const cause = `It is ${node.Status}, and the newer ${nodeSubject(successor)} is ready under its name`;
-        return findingOf(node, { kind: 'replaced', severity: 'warning', cause });
-      }
-      return findingOf(node, {
-        kind: 'stopped',
-        severity: isOutage ? 'critical' : 'warning',
-        cause: `It is ${node.Status}: its heartbeats have stopped${isOutage ? ', and no other node is ready' : ''}`,
-      });
-    });
+  const problemOf = (node: NodeListStub, cause: string): Problem<keyof typeof DOWN> => {
+    if (hasLeft(node)) return { kind: 'left', severity: 'info', cause: 'It has left the cluster' };
+    const successor = successorOf(node);
+    if (successor !== undefined) {
+      const replaced = `It is ${node.Status}, and the newer ${nodeSubject(successor).label} is ready under its name`;
+      return { kind: 'replaced', severity: 'warning', cause: replaced };
+    }
+    return isOutage
+      ? { kind: 'stopped', severity: 'critical', cause: `${cause}, and no other node is ready` }
+      : { kind: 'stopped', severity: 'warning', cause };
+  };
+  return nodes.flatMap((node) =>
+    nodeConditions(node).filter(({ kind }) => kind === 'lost').map(({ cause }) => findingOf(node, problemOf(node, cause))),
+  );
 }
 
-function eligibilityProblems({
-  Drain,
-  SchedulingEligibility,
-}: NodeListStub): readonly Problem<keyof typeof ELIGIBILITY>[] {
-  if (Drain) return [{ kind: 'draining', severity: 'warning', cause: 'It is draining' }];
-  if (SchedulingEligibility === 'eligible') return [];
-  return [{ kind: 'ineligible', severity: 'info', cause: 'It is ineligible, and gets no new allocations' }];
-}
+const eligibilityProblems = (node: NodeListStub): readonly Problem<keyof typeof ELIGIBILITY>[] =>
+  nodeConditions(node).flatMap(({ kind, cause }): readonly Problem<keyof typeof ELIGIBILITY>[] => {
+    if (kind === 'draining') return [{ kind, severity: 'warning', cause }];
+    return kind === 'ineligible' ? [{ kind, severity: 'info', cause }] : [];
+  });
 
-function resourceProblems({
-  Status,
-  StatusDescription,
-  NodeResources: all,
-  ReservedResources: reserved,
-}: NodeListStub): readonly Problem<keyof typeof RESOURCES>[] {
+function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RESOURCES>[] {
+  const { Status, StatusDescription, NodeResources: all, ReservedResources: reserved } = node;
   if (StatusDescription.startsWith(DISK_PRESSURE_PREFIX))
     return [{ kind: 'pressure', severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}` }];
   if (Status === 'initializing') {
-    return StatusDescription === ''
-      ? [{ kind: Status, severity: 'info', cause: 'It is still initializing' }]
-      : [{ kind: Status, severity: 'warning', cause: `It gets no allocations: ${StatusDescription}` }];
+    const cause = nodeConditions(node).find(({ kind }) => kind === 'initializing')?.cause;
+    return [{ kind: Status, severity: cause === undefined ? 'info' : 'warning', cause: cause ?? 'It is still initializing' }];
   }
   const offered = {
     CPU: (all?.Cpu.CpuShares ?? 0) - (reserved?.Cpu.CpuShares ?? 0),
@@ -136,21 +123,15 @@ const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<key
     return cause === KEPT_DATA_NOTICE ? [{ kind: 'kept', severity: 'info', cause }] : [];
   });
 
-const driverProblems = ({ Drivers }: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>
-  Object.entries(Drivers ?? {})
-    .filter(([, { Detected, Healthy }]) => Detected && !Healthy)
-    .slice(0, MAX_DRIVERS)
-    .map(([name, { HealthDescription }]) => ({
-      kind: 'unhealthy',
-      part: name,
-      severity: 'warning',
-      cause: `Its driver ${shorten(name)} is unhealthy: ${HealthDescription}`,
-    }));
+const driverProblems = (node: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>
+  nodeConditions(node)
+    .filter(({ kind }) => kind === 'driver')
+    .map(({ cause, driver = '', output = '' }) => ({ kind: 'unhealthy', part: driver, severity: 'warning', ...quoting(cause, output) }));
 
 export const NODE_CHECKS: readonly Check[] = [
   withRemedies('nodes.down', DOWN, ({ region }) => given(region.nodes, downFindings)),
-  ofConnected('nodes.draining', ELIGIBILITY, eligibilityProblems),
-  ofConnected('nodes.resources', RESOURCES, resourceProblems),
-  ofConnected('nodes.disks', DISKS, diskProblems),
-  ofConnected('nodes.drivers', DRIVERS, driverProblems),
+  connectedNodeCheck('nodes.draining', ELIGIBILITY, eligibilityProblems),
+  connectedNodeCheck('nodes.resources', RESOURCES, resourceProblems),
+  connectedNodeCheck('nodes.disks', DISKS, diskProblems),
+  connectedNodeCheck('nodes.drivers', DRIVERS, driverProblems),
 ];

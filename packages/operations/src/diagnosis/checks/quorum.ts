@@ -2,8 +2,6 @@ import type { AgentMember } from '@steppe/api';
 import type { CheckResult } from '../facts/agent-facts.js';
 import { hasCode } from '../facts/health-codes.js';
 
-export const REGION = 'the region';
-
 /** Whether `region.leader` has the remedy for a health result. */
 export const explainsOutage = (result: CheckResult): boolean => hasCode(result, 'NO_QUORUM', 'UNJOINED', 'GATHERING');
 

@@ -5,8 +5,9 @@ import { valueOf } from '../facts/fact.js';
 import { hasCode, saysEtcdHangs, type HealthCode } from '../facts/health-codes.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
+import { agentAt, agentOf, REGION } from '../subject.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
-import { expectedOf, isAlive, needQuorum, REGION } from './quorum.js';
+import { expectedOf, isAlive, needQuorum } from './quorum.js';
 
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';
@@ -46,8 +47,8 @@ function connectionFindings(facts: Facts): readonly Outcome[] {
   const { address, health } = facts.region;
   if ('value' in health) return [];
   const asked = askedAgent(facts);
-  // It is stopped on purpose, which machine.agent reports.
-  if (asked?.setup?.departure !== undefined && isSilent(asked)) return [{ subject: '', reason: 'no agent answers' }];
+  // The agent was stopped on purpose, which machine.agent reports.
+  if (asked?.setup?.departure !== undefined && isSilent(asked)) return [{ reason: 'no agent answers' }];
   const mayHaveOldCa = asked?.setup !== undefined && /self-signed|issuer|unknown authority/.test(health.missing);
   const remedy = facts.machine.agents.some(isSilent)
     ? SEE_MACHINE
@@ -55,7 +56,7 @@ function connectionFindings(facts: Facts): readonly Outcome[] {
   return [
     {
       severity: 'critical',
-      subject: `the agent at ${address}`,
+      subject: agentAt(address),
       cause: `It cannot be asked: ${health.missing}`,
       remedy: mayHaveOldCa ? `${REJOIN} ${remedy}` : remedy,
     },
@@ -73,29 +74,29 @@ const unjoinedFindings = ({ agents }: Facts['machine']): readonly LeaderDiagnosi
     const results = valueOf(health) ?? [];
     return 'silence' in results || !results.some((result) => hasCode(result, 'UNJOINED'))
       ? []
-      : [{ kind: 'unjoined', severity: 'critical', subject: `the agent of ${paths.join(', ')}`, cause: NO_STATE }];
+      : [{ kind: 'unjoined', severity: 'critical', subject: agentOf(paths), cause: NO_STATE }];
   });
 
 function leaderFindings(facts: Facts): readonly (LeaderDiagnosis | Gap)[] {
   const { region, machine } = facts;
   const { address, health, leader } = region;
-  if ('missing' in health) return [{ subject: '', reason: 'no agent answers' }];
-  const ofAgent = (
+  if ('missing' in health) return [{ reason: 'no agent answers' }];
+  const agentFinding = (
     kind: Outage['kind'],
     cause: string,
     values: LeaderDiagnosis['values'] = {},
-  ): readonly LeaderDiagnosis[] => [{ kind, severity: 'critical', subject: `the agent at ${address}`, cause, values }];
+  ): readonly LeaderDiagnosis[] => [{ kind, severity: 'critical', subject: agentAt(address), cause, values }];
   if ('missing' in leader && isEvictionRefusal(leader.missing))
-    return ofAgent('evicted', 'The servers refuse it, because it was evicted', { STEPS: evictionSteps(facts) });
-  if ('missing' in leader) return ofAgent('no-server', `It reaches no server of the region: ${leader.missing}`);
+    return agentFinding('evicted', 'The servers refuse it, because it was evicted', { STEPS: evictionSteps(facts) });
+  if ('missing' in leader) return agentFinding('no-server', `It reaches no server of the region: ${leader.missing}`);
   if (leader.value.address !== '') return [];
   const reports = (code: HealthCode): boolean => health.value.some((result) => hasCode(result, code));
-  if (reports('UNJOINED')) return unjoinedFindings(machine).length > 0 ? [] : ofAgent('unjoined', NO_STATE);
+  if (reports('UNJOINED')) return unjoinedFindings(machine).length > 0 ? [] : agentFinding('unjoined', NO_STATE);
   const damage = health.value.find((result) => hasCode(result, 'ETCD_DATA_DAMAGED'));
-  if (damage !== undefined) return ofAgent('damaged', damage.message);
-  // Its health has the cause and the remedy.
-  if (reports('SERVER_COPIED')) return [{ subject: '', reason: 'the server that was asked is held back' }];
-  if (reports('ETCD_MEMBER_FAILING')) return ofAgent('no-storage', 'It cannot use etcd, but other servers can');
+  if (damage !== undefined) return agentFinding('damaged', damage.message);
+  // The health report of a copied server has the cause and the remedy.
+  if (reports('SERVER_COPIED')) return [{ reason: 'the server that was asked is held back' }];
+  if (reports('ETCD_MEMBER_FAILING')) return agentFinding('no-storage', 'It cannot use etcd, but other servers can');
   const { kind, cause } = health.value.some(saysEtcdHangs) ? HANGING_ETCD : outageOf(region, reports);
   const dataDir = machine.agents.find(({ role }) => role === 'server')?.dataDir;
   return [

@@ -1,6 +1,7 @@
 import { describeOffset, isSkewed, majorityClock, type ClockOffset } from '@steppe/runtime/internal';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
+import type { Subject } from '../subject.js';
 import { isServer, type Finding } from './check.js';
 
 export const SYNCHRONIZE =
@@ -16,7 +17,7 @@ export function regionClock({ servers, agents }: RegionFacts): ClockOffset | und
   return alive && majorityClock(clocks, alive.length);
 }
 
-export function clockFindings(subject: string, offset: ClockOffset, reference: string): readonly Finding[] {
+export function clockFindings(subject: Subject, offset: ClockOffset, reference: string): readonly Finding[] {
   if (!isSkewed(offset)) return [];
   const severity = Math.abs(offset.offsetMs) < CRITICAL_MS ? 'warning' : 'critical';
   return [{ severity, subject, cause: `Its clock is ${describeOffset(offset)} ${reference}`, remedy: SYNCHRONIZE }];

@@ -1,12 +1,13 @@
 import type { AgentSettings } from '../facts/agent-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import type { Subject } from '../subject.js';
 import { eachAgent, eachServer, settingsOf, type Check, type Finding, type Outcome } from './check.js';
 
 type Lack = Pick<Finding, 'cause' | 'remedy'>;
 
 const DEVELOPMENT = 'None for a development agent. `steppe init` sets up a secure cluster.';
 
-const lacking = (subject: string, { isDev }: AgentSettings, lack: Lack): readonly Outcome[] => [
+const lacking = (subject: Subject, { isDev }: AgentSettings, lack: Lack): readonly Outcome[] => [
   isDev
     ? { severity: 'info', subject, cause: lack.cause, remedy: DEVELOPMENT }
     : { severity: 'warning', subject, ...lack },

@@ -1,11 +1,13 @@
 import { shellWord } from '@steppe/command-line';
 import { formatSpan } from '@steppe/command-line/internal';
 import { parseGoDuration } from '@steppe/values';
+import { serverConditions } from '../conditions/server-conditions.js';
 import type { AgentSettings, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { hasCode } from '../facts/health-codes.js';
 import { serverName, type RegionFacts } from '../facts/region-facts.js';
 import { NOT_SUPPORTED } from '../facts/region-reader.js';
+import { REGION, serverSubject, type Subject } from '../subject.js';
 import {
   diagnosticsOf,
   eachServer,
@@ -18,8 +20,8 @@ import {
   type Facts,
   type Gap,
 } from './check.js';
-import { repeatsOutage } from './health-findings.js';
-import { expectedOf, isAlive, needQuorum, REGION } from './quorum.js';
+import { agentFlag, repeatsOutage } from './health-findings.js';
+import { expectedOf, isAlive, needQuorum } from './quorum.js';
 
 type Outcomes<Remedies> = readonly (Diagnosis<keyof Remedies & string> | Gap)[];
 
@@ -27,7 +29,7 @@ const START = 'Start its agent: run `steppe start` on its machine.';
 const ADD =
   'get a token with `steppe join-token create -role=server`, and run `steppe join ADDRESS TOKEN` on each new machine';
 const SAVE = '`steppe operator snapshot save FILE` saves one now.';
-/** Time for a snapshot itself, and for the first one after a start. */
+/** The slack covers the time that a snapshot takes, and the delay of the first one after a start. */
 const BACKUP_SLACK_MS = 300_000;
 const MAX_BACKUP_AGE_MS = 25 * 3_600_000;
 
@@ -59,18 +61,19 @@ function comingOutage(
 const serversFailingWith = (agents: RegionFacts['agents'], error: string): readonly string[] =>
   agents
     .filter((agent) => isServer(agent) && 'missing' in agent.settings && agent.settings.missing.includes(error))
-    .map(({ subject }) => subject.replace(/^server /, ''));
+    .flatMap(({ subject }) => subject.id ?? []);
 
 function serverFindings({ region }: Facts): Outcomes<typeof HEALTH_REMEDIES> {
   const { leader, servers, autopilot, agents } = region;
   const consequence =
     valueOf(autopilot)?.FailureTolerance === 0 ? ', and the region cannot survive another failure' : '';
-  const failed = (valueOf(servers) ?? []).filter(({ Status }) => Status === 'failed').map(({ Name }) => Name);
+  const conditions = serverConditions(valueOf(servers) ?? [], valueOf(autopilot)?.Servers ?? []);
+  const failed = conditions.filter(({ kind }) => kind === 'failed');
   const finding = (kind: keyof typeof HEALTH_REMEDIES, name: string, cause: string): Diagnosis<typeof kind> => ({
     // Only a leader can remove a server.
     kind: valueOf(leader)?.address === '' ? 'needed' : kind,
     severity: 'warning',
-    subject: `server ${name}`,
+    subject: serverSubject(name),
     cause: `${cause}${consequence}`,
     values: { SERVER: shellWord(name) },
   });
@@ -78,19 +81,19 @@ function serverFindings({ region }: Facts): Outcomes<typeof HEALTH_REMEDIES> {
   const refusing = serversFailingWith(agents, 'connection refused');
   // Without a leader, the asked server may be the one with the old CA.
   const untrusted = valueOf(leader)?.address ? serversFailingWith(agents, 'both agents need the same CA') : [];
-  const stopped = new Set([...failed, ...refusing]);
+  const stopped = new Set([...failed.map(({ name }) => name), ...refusing]);
   return [
     ...comingOutage(region, stopped),
     ...refusing.map((name) => finding('stopped', name, 'It refuses connections')),
     ...untrusted.map((name) => finding('untrusted', name, 'It has another CA than the server that was asked')),
-    ...given(servers, () => failed.map((name) => finding('stopped', name, 'It has failed'))),
-    ...given(autopilot, ({ Servers }) =>
-      (Servers ?? [])
-        .filter(({ Healthy, Name }) => !Healthy && !stopped.has(Name) && !untrusted.includes(Name))
-        .map(({ ID, Name, Address, SerfStatus }) => {
-          if (SerfStatus === 'alive') return finding('lagging', Name, 'It does not keep up with the leader');
-          const cause = `It is not running${Address ? ` at ${Address}` : ''}`;
-          return { ...finding('absent', serverName({ ID, Name }), cause), values: { PEER_ID: shellWord(ID) } };
+    ...given(servers, () => failed.map(({ name, cause }) => finding('stopped', name, cause))),
+    ...given(autopilot, () =>
+      conditions
+        .filter(({ name }) => !stopped.has(name) && !untrusted.includes(name))
+        .map(({ kind, name, cause, peer }) => {
+          if (kind === 'lagging') return finding(kind, name, cause);
+          const ID = peer?.ID ?? '';
+          return { ...finding('absent', serverName({ ID, Name: name }), cause), values: { PEER_ID: shellWord(ID) } };
         }),
     ),
   ];
@@ -107,17 +110,17 @@ const COUNT_REMEDIES = {
 
 const countFindings = ({ region: { leader, servers, autopilot } }: Facts): Outcomes<typeof COUNT_REMEDIES> =>
   given(servers, (all): Outcomes<typeof COUNT_REMEDIES> => {
-    // No server can be added or removed then.
-    if (valueOf(leader)?.address === '') return [{ subject: '', reason: 'the region has no leader' }];
-    if ('missing' in autopilot && needQuorum(all)) return [{ subject: '', reason: autopilot.missing }];
+    // Without a leader, no server can be added or removed.
+    if (valueOf(leader)?.address === '') return [{ reason: 'the region has no leader' }];
+    if ('missing' in autopilot && needQuorum(all)) return [{ reason: autopilot.missing }];
     const finding = (kind: keyof typeof COUNT_REMEDIES, cause: string): Outcomes<typeof COUNT_REMEDIES> => [
       { kind, severity: kind.startsWith('single') ? 'info' : 'warning', subject: REGION, cause },
     ];
     const count = valueOf(autopilot)?.Voters?.length ?? all.length;
     const expected = expectedOf(all);
     const running = all.filter((server) => isAlive(server) && server.Tags?.['nonvoter'] === undefined).length;
-    const isSound = count >= expected && count > 1 && count % 2 === 1;
-    if (!isSound && running > count && needQuorum(all)) {
+    const isAdequate = count >= expected && count > 1 && count % 2 === 1;
+    if (!isAdequate && running > count && needQuorum(all)) {
       return finding('no-vote', `It has ${running} running servers, but only ${count} with a vote`);
     }
     if (count < expected) return finding('missing', `It has ${count} of the ${expected} servers of bootstrap_expect`);
@@ -146,24 +149,19 @@ function storageKind(result: CheckResult): keyof typeof STORAGE_REMEDIES {
   return hasCode(result, 'DISK_FULL') ? 'disk' : 'etcd';
 }
 
+const storageFinding = (subject: Subject, result: CheckResult): Diagnosis<keyof typeof STORAGE_REMEDIES> => ({
+  kind: storageKind(result),
+  severity: result.isFailed ? 'critical' : 'warning',
+  subject,
+  cause: result.message,
+  values: { SERVER_FLAG: agentFlag(subject, shellWord(subject.id ?? '')) },
+});
+
 const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =>
-  eachServer(region, diagnosticsOf, ({ checks }, { subject, flag }) =>
+  eachServer(region, diagnosticsOf, ({ checks }, { subject }) =>
     checks
       .filter(({ name }) => name === 'storage')
-      .flatMap(
-        (result): Outcomes<typeof STORAGE_REMEDIES> =>
-          repeatsOutage(region, result)
-            ? [{ subject: '', reason: 'the region has no leader' }]
-            : [
-                {
-                  kind: storageKind(result),
-                  severity: result.isFailed ? 'critical' : 'warning',
-                  subject,
-                  cause: result.message,
-                  values: { SERVER_FLAG: flag },
-                },
-              ],
-      ),
+      .map((result) => (repeatsOutage(region, result) ? { reason: 'the region has no leader' } : storageFinding(subject, result))),
   );
 
 const BACKUP_REMEDIES = {
@@ -171,7 +169,7 @@ const BACKUP_REMEDIES = {
   failing: `Make data_dir/server/backups a writable directory, and free space; the server retries every minute. ${SAVE}`,
 };
 
-function backupFindings({ state, isDev }: AgentSettings, subject: string): Outcomes<typeof BACKUP_REMEDIES> {
+function backupFindings({ state, isDev }: AgentSettings, subject: Subject): Outcomes<typeof BACKUP_REMEDIES> {
   if (isDev) return [];
   const [intervalMs, ageMs] = [state?.backupInterval, state?.backupAge].map(durationMs);
   if (state === undefined || intervalMs === undefined) return [{ subject, reason: NOT_SUPPORTED }];
@@ -196,7 +194,7 @@ function durationMs(text: string | undefined): number | undefined {
   }
 }
 
-/** By the name of the servers' health check. */
+/** The keys are the names of the servers' health checks. */
 const SCHEDULING_REMEDIES = {
   schedulers:
     'On at least one server, set server.num_schedulers above 0, remove server.enabled_schedulers or complete it, and reload; a reload also undoes changes made through /v1/agent/schedulers/config. If a stopped server has the missing workers, start it instead.',

@@ -1,6 +1,7 @@
 import type { AgentFacts } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import type { RegionFacts } from '../facts/region-facts.js';
+import { REGION } from '../subject.js';
 import { given, isServer, withRemedies, type Check, type Diagnosis, type Gap } from './check.js';
 
 const REMEDIES = {
@@ -34,12 +35,12 @@ function regionFindings({ agents, nodes }: RegionFacts): readonly Outcome[] {
   // The nodes with Vault may be down, or outside the sample.
   const answers = agents.filter(({ attributes }) => attributes !== undefined).length;
   if ('missing' in nodes || answers < nodes.value.length || agents.some(({ settings }) => 'missing' in settings)) {
-    return [{ subject: '', reason: 'no node that answered has Vault enabled, but not all were asked or answered' }];
+    return [{ reason: 'no node that answered has Vault enabled, but not all were asked or answered' }];
   }
   return [
     {
       severity: 'warning',
-      subject: 'the region',
+      subject: REGION,
       cause: 'Vault is enabled on servers but on no node, so tasks with a vault block cannot be placed',
       kind: 'clients',
     },

@@ -1,11 +1,13 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
+import { isConnected } from '../conditions/node-conditions.js';
 import { valueOf } from '../facts/fact.js';
 import { hasLeft } from '../facts/region-facts.js';
 import type { AbsentVolume } from '../facts/region-reader.js';
-import { given, withRemedies, type Check } from './check.js';
-import { jobSubject, jobValues } from './job-checks.js';
-import { isConnected, START_AGENT, successorFinder } from './node-checks.js';
+import { OTHER_NAMESPACES } from '../subject.js';
+import { given, withRemedies, type Check, type Diagnosis } from './check.js';
+import { describeJob } from './job-checks.js';
+import { START_AGENT, successorFinder } from './node-checks.js';
 
 const THEN = 'The job then starts by itself. A new volume of that name would be empty.';
 const RESTORE = "Copy the data from that machine's disk or a backup to a ready node. Only then";
@@ -33,26 +35,33 @@ function kindOf(
   return NodeStatus === 'disconnected' || NodeStatus.startsWith('down') ? 'stopped' : 'excluded';
 }
 
-/** Jobs whose data is on a node that they cannot use. No remedy may start one on an empty volume. */
+function noteFor(kind: keyof typeof REMEDIES, successor: NodeListStub | undefined): string {
+  if (successor !== undefined) return '. The newer node of that name does not have the volume';
+  return kind === 'left' ? '. That node has left the cluster' : '';
+}
+
+/** Finds jobs whose data is on a node that they cannot use. No remedy may start a job on an empty volume. */
 export const VOLUME_CHECK: Check = withRemedies('jobs.volumes', REMEDIES, ({ region }) => {
   const nodes = valueOf(region.nodes) ?? [];
   const successorOf = successorFinder(nodes);
   return given(region.jobs, (jobs) => [
-    ...jobs.flatMap((job) => {
-      const { volume, status, reason } = job;
+    ...jobs.flatMap((job): readonly Diagnosis<keyof typeof REMEDIES>[] => {
+      const { volume, status } = job;
       if (volume === undefined) return [];
       const node = nodes.find(({ ID }) => ID === volume.NodeID);
       const successor = node && successorOf(node);
       const kind = kindOf(volume, node, successor);
-      const cause = kind === 'left' ? `${reason}. That node has left the cluster` : reason;
-      return {
+      const note = noteFor(kind, successor);
+      const { subject, cause, causeWithOutput = cause, values } = describeJob(job);
+      return [{
         kind,
-        severity: status === 'failing' ? ('critical' as const) : ('warning' as const),
-        subject: jobSubject(job),
-        cause: successor === undefined ? cause : `${reason}. The newer node of that name does not have the volume`,
-        values: { ...jobValues(job), VOLUME_ID: shellWord(volume.ID), NODE_ID: shellWord(volume.NodeID || 'NODE_ID') },
-      };
+        severity: status === 'failing' ? 'critical' : 'warning',
+        subject,
+        cause: cause + note,
+        causeWithOutput: causeWithOutput + note,
+        values: { ...values, VOLUME_ID: shellWord(volume.ID), NODE_ID: shellWord(volume.NodeID || 'NODE_ID') },
+      }];
     }),
-    ...given(region.seesAllJobs, () => [], 'other namespaces'),
+    ...given(region.seesAllJobs, () => [], OTHER_NAMESPACES),
   ]);
 });

@@ -4,6 +4,7 @@ import type { DiskSpace } from '@steppe/config/internal';
 import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
 import { offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import * as v from 'valibot';
+import type { Subject } from '../subject.js';
 import type { Fact } from './fact.js';
 import type { TaskPort } from './task-ports.js';
 import type { Expiring } from './tls-files.js';
@@ -11,10 +12,7 @@ import { untrusted } from './untrusted-json.js';
 
 /** What one agent says about itself. */
 export interface AgentFacts {
-  /** Such as `server alder.global`. */
-  readonly subject: string;
-  /** Selects it in `steppe monitor`; empty for the agent at the address. */
-  readonly flag: string;
+  readonly subject: Subject;
   readonly settings: Fact<AgentSettings>;
   readonly diagnostics: Fact<Diagnostics>;
   /** Only for a node. */

@@ -8,11 +8,10 @@ import type {
 } from '@steppe/api';
 import { createClient, type ConnectionOptions } from '@steppe/api/node';
 import type { DomainFacts } from '@steppe/apps/internal';
-import { shellWord } from '@steppe/command-line';
 import { DEPARTURE_MESSAGE } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
-import { shorten } from '@steppe/values';
 import type { BackupRecords } from '../../backups/backup-records.js';
+import { agentAt, nodeSubject, serverSubject, type Subject } from '../subject.js';
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
@@ -47,19 +46,16 @@ export const NODE_SAMPLE = 25;
 /** Well below the limit of connections from one address. */
 const CONCURRENCY = 16;
 
-/** A name is the node's own choice, and need not be unique. */
-export const nodeSubject = ({ Name, ID }: NodeListStub): string => `node ${shorten(Name)} (${ID.slice(0, 8)})`;
-
 /** The drain's message remains after the node returns, but the node is then eligible. */
 export const hasLeft = ({ LastDrain, SchedulingEligibility }: NodeListStub): boolean =>
   LastDrain?.Meta?.['message'] === DEPARTURE_MESSAGE && SchedulingEligibility === 'ineligible';
 
-/** The subjects of the nodes that are connected to no server. */
-export const unconnectedIn = (agents: readonly AgentFacts[]): ReadonlySet<string> =>
+/** Returns the IDs of the nodes that are connected to no server. The error that says so is Nomad's, and has no code. */
+export const unconnectedNodeIds = (agents: readonly AgentFacts[]): ReadonlySet<string> =>
   new Set(
     agents
       .filter(({ settings }) => 'missing' in settings && settings.missing.includes('No path to node'))
-      .map(({ subject }) => subject),
+      .flatMap(({ subject }) => subject.id ?? []),
   );
 
 /** The stored list of voters may lack the name of one that is absent. */
@@ -80,15 +76,9 @@ export async function collectRegionFacts(
 
   const reader = readerFor?.(client) ?? new RegionReader(client, deadline);
   const reading = { leader: reader.leader(), servers: reader.servers(connection.region), nodes: reader.nodes() };
-  const ask = async (subject: string, flag: string, target: AgentTarget): Promise<AgentFacts> => ({
-    subject,
-    flag,
-    ...(await reader.agent(target)),
-  });
-  const askServer = ({ Name }: AgentMember): Promise<AgentFacts> =>
-    ask(`server ${Name}`, `-server-id=${shellWord(Name)}`, { server_id: Name });
-  const askNode = (node: NodeListStub): Promise<AgentFacts> =>
-    ask(nodeSubject(node), `-node-id=${shellWord(node.ID)}`, { node_id: node.ID });
+  const ask = async (subject: Subject, target: AgentTarget): Promise<AgentFacts> => ({ subject, ...(await reader.agent(target)) });
+  const askServer = ({ Name }: AgentMember): Promise<AgentFacts> => ask(serverSubject(Name), { server_id: Name });
+  const askNode = (node: NodeListStub): Promise<AgentFacts> => ask(nodeSubject(node), { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
   const domains = reader.domains();
@@ -103,7 +93,7 @@ export async function collectRegionFacts(
     reader.canSeeAllJobs(),
     reader.degradedCsiPlugins(),
     reader.csiVolumes(),
-    ask(`the agent at ${address}`, '', {}),
+    ask(agentAt(address), {}),
     reading.servers.then((all) =>
       mapLimit(
         (valueOf(all) ?? []).filter(({ Status }) => Status === 'alive'),
@@ -137,16 +127,16 @@ export async function collectRegionFacts(
 function withDepartures(region: RegionFacts): RegionFacts {
   const nodes = valueOf(region.nodes);
   if (nodes === undefined) return region;
-  const unconnected = unconnectedIn(region.agents);
+  const unconnected = unconnectedNodeIds(region.agents);
   const isGone = (node: NodeListStub): boolean =>
-    hasLeft(node) && !node.Drain && (node.Unheard === true || unconnected.has(nodeSubject(node)));
-  const gone = new Set(nodes.filter(isGone).map(nodeSubject));
+    hasLeft(node) && !node.Drain && (node.Unheard === true || unconnected.has(node.ID));
+  const gone = new Set(nodes.filter(isGone).map(({ ID }) => ID));
   const settle = (node: NodeListStub): NodeListStub =>
     isGone(node) ? { ...node, Status: 'down', Unheard: false } : node;
   return {
     ...region,
     nodes: { value: nodes.map(settle) },
-    agents: region.agents.filter(({ subject }) => !gone.has(subject)),
+    agents: region.agents.filter(({ subject }) => subject.kind !== 'node' || !gone.has(subject.id ?? '')),
   };
 }
 

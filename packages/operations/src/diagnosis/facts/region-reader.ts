@@ -36,10 +36,13 @@ export interface UnhealthyJob {
   readonly namespace: string;
   readonly id: string;
   readonly status: string;
+  /** The reason may quote output. */
   readonly reason: string;
+  /** Servers of Steppe 0.6.0 do not report the cause. */
+  readonly cause?: HealthRow['Cause'];
   readonly volume?: AbsentVolume | undefined;
-  /** Of a job that runs only through its children. */
-  readonly launch?: 'periodic' | 'dispatch' | undefined;
+  /** Whether the job runs allocations itself, or how its children are launched. */
+  readonly launch: 'direct' | 'periodic' | 'dispatch';
 }
 
 /** A volume on a node that its job cannot use. */
@@ -77,6 +80,7 @@ const JOB = lenient.object({
   ParentID: text,
   Status: text,
   Reason: text,
+  Cause: v.optional(lenient.object({ Kind: text, Summary: text })),
   Task: text,
   Volume: v.optional(VOLUME),
   AllocID: text,
@@ -91,6 +95,11 @@ const JOBS = v.array(JOB, 'the response is not a list');
 /** The health of a job. */
 export type HealthRow = v.InferOutput<typeof JOB>;
 
+function launchOf({ Periodic, ChildID }: HealthRow): UnhealthyJob['launch'] {
+  if (Periodic) return 'periodic';
+  return ChildID === '' ? 'direct' : 'dispatch';
+}
+
 export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[] =>
   rows
     // A parent has the health of its last run, and earlier runs no longer matter.
@@ -102,8 +111,9 @@ export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[]
       id: job.ID,
       status: job.Status,
       reason: job.Reason,
+      cause: job.Cause,
       volume: job.Volume,
-      launch: job.Periodic ? 'periodic' : job.ChildID === '' ? undefined : 'dispatch',
+      launch: launchOf(job),
     }));
 
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
@@ -224,7 +234,7 @@ export class RegionReader {
     );
   }
 
-  async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject' | 'flag'>> {
+  async agent(target: AgentTarget): Promise<Omit<AgentFacts, 'subject'>> {
     const settings = await this.read('agent:read', (options) => readSettings(this.client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
     const { nodeId, publicAddresses } = settings.value;

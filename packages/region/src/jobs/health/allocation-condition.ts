@@ -1,13 +1,12 @@
 import type { Allocation, TaskState } from '@steppe/domain';
 import { allocationCause, openCheckEvents, RECOVERY_MS, SLOW_RESULT } from '@steppe/domain/internal';
 import { isAhead } from '@steppe/runtime/internal';
+import { explain, explainQuoting, withPrefix, type Explanation } from './health.js';
 
-/** How an allocation that should run is doing. */
-export interface Condition {
+/** How an allocation that should run is doing. The reason is empty if nothing is wrong. */
+export interface Condition extends Explanation {
   /** `shaky`: it runs, but has just restarted or has failed its deployment. `waiting`: for something that only a user can supply. */
   readonly state: 'up' | 'shaky' | 'starting' | 'waiting' | 'down';
-  /** Empty if nothing is wrong. */
-  readonly reason: string;
   readonly task?: string;
   readonly sinceMs?: number;
   /** When time alone changes the condition. */
@@ -22,7 +21,7 @@ const SETTLE_MS = 5 * 60_000;
 const START_MS = 15 * 60_000;
 
 const UP: Condition = { state: 'up', reason: '' };
-const LATE: Condition = { state: 'shaky', reason: 'An allocation runs, but was not healthy during its deployment' };
+const LATE: Condition = { state: 'shaky', ...explain('unhealthy', 'An allocation runs, but was not healthy during its deployment') };
 
 /**
  * Since when each allocation is known to be up without any cause. Time cannot change that, and rows are immutable, so a
@@ -48,16 +47,17 @@ export function conditionOf(allocation: Allocation, nowMs: number, isJudged: boo
     if (condition === UP) upSinceMs.set(allocation, nowMs);
     return condition;
   }
-  const { kind, task, reason } = cause;
+  const { kind, task } = cause;
+  const explanation = explainQuoting(cause);
   const state = allocation.taskStates[task];
   const isRunning = state?.state === 'running';
   if (kind === 'missing') {
     // A running task keeps its files, and no event says that the value is back.
-    return isRunning ? quiet() : { state: 'waiting', reason, task, sinceMs: allocation.createTimeMs };
+    return isRunning ? quiet() : { state: 'waiting', ...explanation, task, sinceMs: allocation.createTimeMs };
   }
   const recoveredMs = isRunning ? state.startedAtMs + RECOVERY_MS : 0;
   const found = {
-    reason,
+    ...explanation,
     task,
     sinceMs: state?.events.at(-1)?.timeMs ?? 0,
     ...(recoveredMs > nowMs && { untilMs: recoveredMs }),
@@ -87,7 +87,7 @@ function quietCondition(allocation: Allocation, nowMs: number): Condition {
   const sinceMs = Math.max(createTimeMs, modifyTimeMs);
   return nowMs < sinceMs + START_MS
     ? { state: 'starting', reason: '', untilMs: sinceMs + START_MS }
-    : { state: 'down', reason: `An allocation has been pending for over ${START_MS / 60_000} minutes`, sinceMs };
+    : { state: 'down', ...explain('pending', `An allocation has been pending for over ${START_MS / 60_000} minutes`), sinceMs };
 }
 
 function rescheduleLoop(
@@ -104,7 +104,7 @@ function rescheduleLoop(
     loop.state === 'down'
       ? 'Its allocations keep failing and being replaced'
       : 'Its allocations kept failing, and the last replacement runs';
-  return { ...loop, reason };
+  return { ...loop, ...explain('restarts', reason) };
 }
 
 /** Finds a task that keeps crashing, even if it runs at this moment. */
@@ -123,10 +123,12 @@ function restartLoop(allocation: Allocation, nowMs: number): Condition | undefin
     );
     if (loop === undefined) continue;
     const alone = { ...allocation, taskStates: { [task]: state }, deploymentStatus: undefined };
-    const why = allocationCause(alone, state.startedAtMs)?.reason;
-    const suffix = why === undefined ? '' : `: ${why}`;
-    if (loop.state === 'down') return { ...loop, task, reason: `Keeps restarting${suffix}` };
-    recovered = { ...loop, task, reason: `Kept restarting, and runs again${suffix}` };
+    const crash = allocationCause(alone, state.startedAtMs);
+    const lead = loop.state === 'down' ? 'Keeps restarting' : 'Kept restarting, and runs again';
+    const explanation = crash === undefined ? explain('restarts', lead) : withPrefix(`${lead}: `, explainQuoting(crash));
+    const condition = { ...loop, ...explanation, task };
+    if (loop.state === 'down') return condition;
+    recovered = condition;
   }
   return recovered;
 }

@@ -2,7 +2,7 @@ import type { Allocation, Evaluation, Job, TaskGroup } from '@steppe/domain';
 import { allocationCause, causeMessage, follows, type PlacementCause } from '@steppe/domain/internal';
 import { DESCRIPTIONS } from '@steppe/scheduler/internal';
 import { isInterrupted, isOnEveryNode, newer, type Example, type GroupTally } from './group-tally.js';
-import { quoted, type JobHealth } from './health.js';
+import { explain, explainQuoting, quoted, withPrefix, type JobHealth } from './health.js';
 
 export interface GroupFacts {
   readonly job: Job;
@@ -30,12 +30,8 @@ export function groupProblem(facts: GroupFacts): JobHealth | undefined {
   const { outgoing, late, lastFailed } = tally;
   const successor = outgoing && [late, lastFailed].find((each) => each !== undefined && follows(each, outgoing));
   if (successor !== undefined) {
-    const end = described(endOf(successor));
-    return {
-      ...end,
-      status: failing,
-      reason: `A drain will stop an allocation at its deadline, but its replacement has failed. ${end.reason}`,
-    };
+    const lead = 'A drain will stop an allocation at its deadline, but its replacement has failed. ';
+    return { status: failing, ...withPrefix(lead, described(endOf(successor))) };
   }
   if (examples.down !== undefined) return { status: failing, ...described(examples.down, tally.lastFailed) };
   if (unplaced !== undefined) return { status: blocked, ...placementFailure(group.name, unplaced, facts.job) };
@@ -50,12 +46,13 @@ export function groupProblem(facts: GroupFacts): JobHealth | undefined {
 export function described({ allocation, condition }: Example, predecessor?: Allocation): Omit<JobHealth, 'status'> {
   if (predecessor?.id === allocation.previousAllocation && condition.task === undefined) {
     const ended = endOf(predecessor).condition;
-    const reason = `${condition.reason}: ${ended.reason}`;
-    return described({ allocation: predecessor, condition: { ...ended, ...condition, reason } });
+    const { reason, cause } = withPrefix(`${condition.cause?.summary ?? ''}: `, ended);
+    return described({ allocation: predecessor, condition: { ...ended, ...condition, reason, cause } });
   }
-  const { reason, task = '', sinceMs } = condition;
+  const { reason, cause, task = '', sinceMs } = condition;
+  const subject = `${task === '' ? 'Group' : `Task ${quoted(task)} of group`} ${quoted(allocation.taskGroup)}`;
   return {
-    reason: `${task === '' ? 'Group' : `Task ${quoted(task)} of group`} ${quoted(allocation.taskGroup)}: ${reason}`,
+    ...withPrefix(`${subject}: `, { reason, cause }),
     group: allocation.taskGroup,
     allocationId: allocation.id,
     task: task || undefined,
@@ -76,12 +73,13 @@ export function releaseFailure(
 
 function endOf(allocation: Allocation): Example {
   const why = allocation.desiredDescription === DESCRIPTIONS.tainted ? 'a drain' : 'a stop of its allocation';
-  const {
-    task = '',
-    reason = isInterrupted(allocation) ? `The work was interrupted by ${why}` : 'The allocation has failed',
-  } = allocationCause(allocation, allocation.modifyTimeMs) ?? {};
+  const cause = allocationCause(allocation, allocation.modifyTimeMs);
+  const fallback = isInterrupted(allocation)
+    ? explain('interrupted', `The work was interrupted by ${why}`)
+    : explain('setup', 'The allocation has failed');
+  const task = cause?.task ?? '';
   const sinceMs = allocation.taskStates[task]?.finishedAtMs || allocation.modifyTimeMs;
-  return { allocation, condition: { state: 'down', reason, task, sinceMs } };
+  return { allocation, condition: { state: 'down', ...(cause ? explainQuoting(cause) : fallback), task, sinceMs } };
 }
 
 function placementFailure(group: string, evaluation: Evaluation, job: Job): Omit<JobHealth, 'status'> {
@@ -95,7 +93,7 @@ function placementFailure(group: string, evaluation: Evaluation, job: Job): Omit
   // Nothing evaluates such a job again, so the cause may be gone.
   const hasEnded = job.type === 'sysbatch' && job.status === 'dead';
   return {
-    reason: `Group ${quoted(group)} ${hasEnded ? 'could not' : 'cannot'} be placed: ${why}`,
+    ...explain('placement', `Group ${quoted(group)} ${hasEnded ? 'could not' : 'cannot'} be placed: ${why}`),
     group,
     evaluationId: evaluation.id,
     sinceMs: evaluation.createTimeMs,

@@ -2,6 +2,7 @@ import type { Allocation, Deployment, Job } from '@steppe/domain';
 import { allocationCause, hasTimedOut, isActiveDeployment, isServerTerminal } from '@steppe/domain/internal';
 import { DESCRIPTIONS, hasOutrunDrain } from '@steppe/scheduler/internal';
 import { conditionOf, type Condition } from './allocation-condition.js';
+import { explain } from './health.js';
 
 /** An allocation that shows what is wrong with its group. */
 export interface Example {
@@ -11,7 +12,7 @@ export interface Example {
 
 const UNHEARD: Condition = {
   state: 'shaky',
-  reason: 'The leader has not heard from the node of an allocation, which may not be running',
+  ...explain('unheard', 'The leader has not heard from the node of an allocation, which may not be running'),
 };
 
 /** The allocations of a group, reduced to what its health depends on. The order in which they are added does not matter. */

@@ -1,13 +1,35 @@
+import type { AllocationCause } from '@steppe/domain/internal';
 import { goQuote } from '@steppe/values';
 import type { VolumeLocation } from '../../volumes/volume-locations.js';
 
 export type HealthStatus = 'healthy' | 'deploying' | 'degraded' | 'failing' | 'blocked' | 'complete' | 'stopped';
 
-/** Whether a job needs attention, why, and where to look. */
-export interface JobHealth {
-  readonly status: HealthStatus;
-  /** One line. */
+type CauseKind =
+  | AllocationCause['kind']
+  | 'pending'
+  | 'interrupted'
+  | 'unheard'
+  | 'restarts'
+  | 'placement'
+  | 'volume'
+  | 'deployment'
+  | 'launch';
+
+/** The parts of a reason, for programs that must not pass on output. */
+export interface HealthCause extends Pick<AllocationCause, 'summary' | 'output'> {
+  readonly kind: CauseKind;
+}
+
+export interface Explanation {
+  /** One line for people. It may quote output. */
   readonly reason: string;
+  /** Absent if nothing is wrong. */
+  readonly cause?: HealthCause | undefined;
+}
+
+/** Whether a job needs attention, why, and where to look. */
+export interface JobHealth extends Explanation {
+  readonly status: HealthStatus;
   /** The launched job that the health of its parent comes from. */
   readonly childId?: string | undefined;
   readonly group?: string | undefined;
@@ -33,5 +55,26 @@ const clipped = (text: string, max: number): string =>
 export const quoted = (name: string): string => goQuote(clipped(name, MAX_NAME));
 
 /** Jobs and nodes choose parts of a reason, which must stay one harmless line. */
-export const oneLine = (reason: string): string =>
+const oneLine = (reason: string): string =>
   clipped(reason, MAX_REASON).replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ');
+
+/** Explains a problem with a reason that quotes no output. */
+export const explain = (kind: CauseKind, reason: string): Explanation => ({ reason, cause: { kind, summary: reason, output: '' } });
+
+/** Explains a problem with a reason that quotes `output`. */
+export const explainQuoting = ({ reason, kind, summary, output }: HealthCause & Pick<Explanation, 'reason'>): Explanation => ({
+  reason,
+  cause: { kind, summary, output: oneLine(output) },
+});
+
+/** Puts a text that quotes no output before the reason and its summary. */
+export const withPrefix = <T extends Explanation>(prefix: string, explained: T): T =>
+  mapTexts(explained, (text) => prefix + text);
+
+/** Makes the reason and its summary one line of bounded length. */
+export const sanitized = (health: JobHealth): JobHealth => mapTexts(health, oneLine);
+
+function mapTexts<T extends Explanation>(explained: T, change: (text: string) => string): T {
+  const { reason, cause } = explained;
+  return { ...explained, reason: change(reason), ...(cause && { cause: { ...cause, summary: change(cause.summary) } }) };
+}

@@ -3,7 +3,7 @@ import { isActiveDeployment, isCanarying, parseRollback } from '@steppe/domain/i
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { described, desiredOf, groupProblem, releaseFailure, type GroupFacts } from './group-health.js';
 import { GroupTally, isOnEveryNode, newer } from './group-tally.js';
-import { oneLine, quoted, type HealthStatus, type JobHealth } from './health.js';
+import { explain, explainQuoting, quoted, sanitized, withPrefix, type HealthStatus, type JobHealth } from './health.js';
 
 /** Everything that the health of a job follows from. Rows may be in any order. */
 export interface JobFacts {
@@ -63,7 +63,7 @@ export function* jobHealth(facts: JobFacts): Steps<Assessment> {
   const found = verdict(facts, groups, { deployments, pending: scheduling.pending });
   const stuckMs = (scheduling.pending?.createTimeMs ?? -Infinity) + SCHEDULING_MS;
   return {
-    health: { ...found, ...counts, reason: oneLine(found.reason) },
+    health: sanitized({ ...found, ...counts }),
     untilMs: groups.reduce((min, { tally }) => Math.min(min, tally.untilMs), stuckMs > nowMs ? stuckMs : Infinity),
   };
 }
@@ -91,13 +91,12 @@ export function parentHealth(job: Job, ...children: readonly ChildHealth[]): Job
       reason: job.parameterized === undefined ? 'Waits for its next launch' : 'Waits to be dispatched',
     };
   }
-  const { status, reason } = last.health;
-  return {
-    ...last.health,
+  const { status } = last.health;
+  return sanitized({
+    ...withPrefix('Last run: ', last.health),
     status: WORST_FIRST.includes(status) ? status : 'healthy',
-    reason: oneLine(`Last run: ${reason}`),
     childId: last.id,
-  };
+  });
 }
 
 const STOPPED: JobHealth = { status: 'stopped', reason: 'The job is stopped' };
@@ -124,7 +123,10 @@ function verdict(
   { deployments, pending }: { readonly deployments: readonly Deployment[]; readonly pending: Evaluation | undefined },
 ): JobHealth {
   const { job, nowMs } = facts;
-  if (groups.length === 0) return { status: 'failing', reason: job.statusDescription || 'The job has no groups' };
+  if (groups.length === 0) {
+const [summary, output] = ['The job has no groups', job.statusDescription];
+return { status: 'failing', ...explainQuoting({ kind: 'config', reason: output || summary, summary, output }) };
+}
   if (groups.every(({ group, tally }) => group.count === 0 && tally.live === 0)) {
     return { status: 'stopped', reason: 'All groups have a count of 0' };
   }
@@ -135,7 +137,7 @@ function verdict(
     const hasEnded = isBatch(job) && job.status === 'dead' && problem.status === 'degraded';
     const deploymentId = deployment?.status === 'successful' ? undefined : deployment?.id;
     const lead = deployment?.status === 'failed' ? `Version ${job.version} failed to deploy. ` : '';
-    return { ...problem, reason: lead + problem.reason, deploymentId, ...(hasEnded && { status: 'failing' }) };
+    return { ...withPrefix(lead, problem), deploymentId, ...(hasEnded && { status: 'failing' }) };
   }
   if (deployment !== undefined && isActiveDeployment(deployment)) return rollout(deployment, groups);
   const isSettled = groups.every((each) => each.tally.outdated === 0 && !isShort(each));
@@ -157,8 +159,7 @@ function rollout(deployment: Deployment, groups: readonly GroupFacts[]): JobHeal
   const wanted = sum(states, (state) => (isCanarying(state) ? state.desiredCanaries : state.desiredTotal));
   const progress = `Deploying version ${jobVersion}: ${Math.min(healthy, wanted)} of ${wanted} healthy`;
   const [late] = groups.flatMap(({ tally }) => tally.examples.starting ?? []);
-  const hint = late && described(late);
-  return { ...hint, ...base, reason: hint === undefined ? progress : `${progress}. ${hint.reason}` };
+  return late === undefined ? { ...base, reason: progress } : { ...withPrefix(`${progress}. `, described(late)), ...base };
 }
 
 function waitingFor({ id: evaluationId, createTimeMs: sinceMs }: Evaluation, nowMs: number): JobHealth {
@@ -166,7 +167,7 @@ function waitingFor({ id: evaluationId, createTimeMs: sinceMs }: Evaluation, now
     ? { status: 'deploying', reason: 'Waits for the scheduler', evaluationId, sinceMs }
     : {
         status: 'blocked',
-        reason: `No scheduler has taken its evaluation for ${SCHEDULING_MS / 60_000} minutes`,
+        ...explain('pending', `No scheduler has taken its evaluation for ${SCHEDULING_MS / 60_000} minutes`),
         evaluationId,
         sinceMs,
       };
@@ -188,20 +189,23 @@ function failedRelease(
   );
   if (failed === undefined) return undefined;
   const { id: deploymentId, jobVersion, statusDescription, modifyTimeMs: sinceMs } = failed;
-  const outcome = jobVersion === job.version ? 'failed to deploy' : 'was reverted';
+  const summary = `Version ${jobVersion} ${jobVersion === job.version ? 'failed to deploy' : 'was reverted'}`;
   const status = groups.every(isEmpty) ? 'failing' : 'degraded';
-  const cause = releaseFailure(groups, deploymentId);
-  const why = cause === undefined ? `: ${statusDescription}` : `. ${cause.reason}`;
-  return { ...cause, status, reason: `Version ${jobVersion} ${outcome}${why}`, deploymentId, sinceMs };
+  const culprit = releaseFailure(groups, deploymentId);
+  const explanation =
+    culprit === undefined
+      ? explainQuoting({ kind: 'deployment', reason: `${summary}: ${statusDescription}`, summary, output: statusDescription })
+      : withPrefix(`${summary}. `, culprit);
+  return { ...explanation, status, deploymentId, sinceMs };
 }
 
 /** The health of a job without a known problem, a deployment or a due evaluation. */
 function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFacts[]): JobHealth {
   if (isOnEveryNode(job) && groups.every(isEmpty)) {
     const reason = missingNodes();
-    if (reason !== undefined) return { status: 'blocked', reason };
-    if (job.type === 'system') return { status: 'blocked', reason: 'No node runs it; "job plan" shows why' };
-    if (job.status === 'dead') return { status: 'blocked', reason: 'No node has run it; "job eval" tries again' };
+    if (reason !== undefined) return { status: 'blocked', ...explain('placement', reason) };
+    if (job.type === 'system') return { status: 'blocked', ...explain('placement', 'No node runs it; "job plan" shows why') };
+    if (job.status === 'dead') return { status: 'blocked', ...explain('placement', 'No node has run it; "job eval" tries again') };
   }
   if (isBatch(job) && job.status === 'dead') return { status: 'complete', reason: 'All work has finished' };
   // Finished work of an earlier version is not always repeated, so batch jobs may have fewer allocations.
@@ -209,14 +213,14 @@ function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFact
   if (short !== undefined) {
     const { group, tally } = short;
     const reason = `Group ${quoted(group.name)} has ${tally.live} of ${desiredOf(short)} allocations`;
-    return { status: tally.live === 0 ? 'failing' : 'degraded', reason, group: group.name };
+    return { status: tally.live === 0 ? 'failing' : 'degraded', ...explain('placement', reason), group: group.name };
   }
   // The evaluation that says why may have been collected, and a system job has no deployment without a placement.
   const stuck = job.type === 'system' && groups.find(({ tally }) => tally.live > 0 && tally.outdated === tally.live);
   if (stuck) {
     const { name: group } = stuck.group;
     const reason = `No node runs version ${job.version} of group ${quoted(group)}; "job plan" shows why`;
-    return { status: 'degraded', reason, group };
+    return { status: 'degraded', ...explain('placement', reason), group };
   }
   const starting = sum(groups, ({ tally }) => tally.counts.starting);
   if (starting > 0) return { status: 'deploying', reason: `${allocations(starting)} starting` };

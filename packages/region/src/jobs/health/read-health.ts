@@ -10,7 +10,7 @@ import { childCounts, childrenOf } from '../../launches/job-children.js';
 import { pendingLaunchMs } from '../../launches/launch-times.js';
 import { allocationsOfJob, deploymentsOfJob, evaluationsOfJob, jobOfRow } from '../../scheduling/job-rows.js';
 import { newer } from './group-tally.js';
-import { oneLine, type JobHealth } from './health.js';
+import { explain, explainQuoting, sanitized, type JobHealth } from './health.js';
 import { jobHealth, parentHealth, type Assessment, type ChildHealth } from './job-health.js';
 import { withVolumeReason } from './volume-health.js';
 
@@ -39,7 +39,7 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     let untilMs = dueMs + OVERDUE_MS;
     if (nowMs >= untilMs) {
       const reason = `Its launch at ${new Date(dueMs).toJSON()} is overdue; check the leader's log and clock`;
-      return { health: { status: 'blocked', reason, sinceMs: dueMs }, untilMs: Infinity };
+      return { health: { status: 'blocked', ...explain('launch', reason), sinceMs: dueMs }, untilMs: Infinity };
     }
     const last = lastChildren(reader, job, nowMs);
     const refused = refusedLaunch(reader, job, last[0]);
@@ -73,8 +73,10 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
 function refusedLaunch(reader: StateReader, job: Job, last: JobRow | undefined): JobHealth | undefined {
   for (const { id, triggeredBy, status, statusDescription, createIndex } of evaluationsOfJob(reader, job)) {
     const isNews = createIndex > Math.max(job.jobModifyIndex, last?.createIndex ?? 0);
-    if (isNews && triggeredBy === 'periodic-job' && status === 'failed')
-      return { status: 'blocked', reason: oneLine(`Last ${statusDescription}`), evaluationId: id };
+    if (isNews && triggeredBy === 'periodic-job' && status === 'failed') {
+      const cause = { kind: 'launch', summary: 'Last launch was refused', output: statusDescription } as const;
+      return sanitized({ status: 'blocked', ...explainQuoting({ ...cause, reason: `Last ${statusDescription}` }), evaluationId: id });
+    }
   }
   return undefined;
 }
@@ -93,7 +95,7 @@ function skippedLaunch(reader: StateReader, job: Job, dueMs: number): JobHealth 
     const sinceMs = nextLaunch(periodic, submitTimeMs) ?? Infinity;
     if (sinceMs >= dueMs) continue;
     const reason = `Its runs are skipped, because the one of ${new Date(submitTimeMs).toJSON()} has not ended; "job stop -namespace=${child.namespace} ${child.id}" ends it`;
-    return { status: 'degraded', reason: oneLine(reason), childId: child.id, sinceMs };
+    return sanitized({ status: 'degraded', ...explain('launch', reason), childId: child.id, sinceMs });
   }
   return undefined;
 }

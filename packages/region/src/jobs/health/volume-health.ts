@@ -4,7 +4,7 @@ import { EVALUATIONS, type StateReader } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS } from '@steppe/state/internal';
 import { absentVolume } from '../../volumes/absent-volumes.js';
 import { describeLocation } from '../../volumes/volume-locations.js';
-import { oneLine, quoted, type JobHealth } from './health.js';
+import { explain, quoted, sanitized, type JobHealth } from './health.js';
 
 /** Replaces the reason of a job that waits for the node with its volume. A service is then out of order, not merely queued. */
 export function withVolumeReason(
@@ -28,13 +28,13 @@ export function withVolumeReason(
     const failure = reader.get(EVALUATIONS, evaluationId)?.failedTgAllocs[group.name];
     const volume = absentVolume(reader, { job, group, failure });
     if (volume === undefined) continue;
-    return {
+    return sanitized({
       ...health,
       status: status === 'blocked' && !isBatch ? 'failing' : status,
-      reason: oneLine(`Group ${quoted(group.name)} waits for its data: ${describeLocation(volume)}`),
+      ...explain('volume', `Group ${quoted(group.name)} waits for its data: ${describeLocation(volume)}`),
       group: group.name,
       volume,
-    };
+    });
   }
   return health;
 }
