@@ -66,6 +66,9 @@ importers:
       '@steppe/api':
         specifier: workspace:*
         version: link:../../packages/api
+      '@steppe/operations':
+        specifier: workspace:*
+        version: link:../../packages/operations
       '@xterm/addon-fit':
         specifier: 0.11.0
         version: 0.11.0

@@ -31,7 +31,9 @@ interface Treatment {
 /** These judge the machine that runs the tests. */
 const SKIPPED = 'machine.nodejs,machine.disk,machine.cgroups,machine.clock,agents.disk,agents.clock';
 
-const nameOf = ({ ID, Kind }: Finding): string => (Kind === undefined ? ID : `${ID}/${Kind}`);
+/** The kinds of these checks name causes, and not remedies. */
+const NAMED_BY_ID = /^jobs\.(?:failing|blocked|degraded|deploying|backups)$/;
+const nameOf = ({ ID, Kind }: Finding): string => (Kind === undefined || NAMED_BY_ID.test(ID) ? ID : `${ID}/${Kind}`);
 const except = (findings: readonly Finding[], names: readonly string[]): readonly Finding[] =>
   findings.filter((each) => each.Severity !== 'info' && !names.includes(each.ID) && !names.includes(nameOf(each)));
 

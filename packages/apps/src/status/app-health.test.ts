@@ -34,7 +34,13 @@ test.each<[string, object, object, RegExp]>([
   [
     'a cron task that took too long',
     cron(),
-    { 'shop/cron-sums': { ...FAILING, Reason: 'exceeded max_run_duration' } },
+    {
+      'shop/cron-sums': {
+        ...FAILING,
+        Reason: 'exceeded max_run_duration',
+        Cause: { Kind: 'timeout', Summary: '', Output: '' },
+      },
+    },
     /^degraded,.*its "timeout"$/,
   ],
   ['a paused cron task', cron({ Paused: true }), {}, /^degraded,.*paused/],

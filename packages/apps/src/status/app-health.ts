@@ -1,6 +1,5 @@
 import type { App, JobHealth } from '@steppe/api';
 import { cronId, stepId } from '@steppe/domain/apps/internal';
-import { TIME_LIMIT } from '@steppe/domain/internal';
 import { judgeBackup, type BackupRecord } from './backup-record.js';
 
 export interface AppProblem {
@@ -17,8 +16,8 @@ export interface AppHealth {
 const LONG_STEP_MS = 3_600_000;
 
 /** @param setting - the name of the setting with the job's time limit */
-const reasonOf = ({ Reason }: JobHealth, setting: string): string =>
-  Reason.includes(TIME_LIMIT) ? `It was stopped, because it took longer than its "${setting}"` : Reason;
+const reasonOf = ({ Reason, Cause }: JobHealth, setting: string): string =>
+  Cause?.Kind === 'timeout' ? `It was stopped, because it took longer than its "${setting}"` : Reason;
 
 const needsAttention = (health: JobHealth | undefined): health is JobHealth =>
   ['degraded', 'failing', 'blocked'].includes(health?.Status ?? '');
@@ -30,7 +29,11 @@ export function backupProblems(record: BackupRecord | undefined): readonly AppPr
   return [{ Kind: 'backup', Message: `${problem.cause}${remedy}` }];
 }
 
-/** @param jobs - the health of the jobs in its namespace, as far as it is known @param others - problems that only the caller sees */
+/**
+ * Combines the record of an app with the health of its jobs.
+ * @param jobs - the health of the jobs in the app's namespace, as far as it is known
+ * @param others - problems that only the caller can see
+ */
 export function judgeApp(
   record: App,
   jobs: ReadonlyMap<string, JobHealth>,
@@ -43,11 +46,12 @@ export function judgeApp(
   if (needsAttention(service)) add('process', service.Reason);
   const [newest, previous] = Releases;
   const tried = newest?.Automatic === true && newest.Outcome !== 'failed' ? previous : newest;
-  // The job tells the cause of a failed deployment, until that is collected.
-  const isTold = needsAttention(service) && service.DeploymentID !== undefined;
-  if (!isTold && tried?.Outcome === 'failed')
+  // The health of the job has the cause of a failed deployment, until that deployment is garbage-collected.
+  const isReportedByJob = needsAttention(service) && service.DeploymentID !== undefined;
+  if (!isReportedByJob && tried?.Outcome === 'failed')
     add('release', `Release ${tried.Version} has failed${tried.Description && `: ${tried.Description}`}`);
-  else if (!isTold && newest?.Automatic === true) add('release', 'The last release has failed, and was reverted');
+  else if (!isReportedByJob && newest?.Automatic === true)
+    add('release', 'The last release has failed, and was reverted');
   // A later release outdates the failure.
   if (needsAttention(step) && (step.SubmitTime ?? Infinity) > (newest?.Time ?? 0))
     add('release-step', `The pre-deploy step is ${step.Status}: ${reasonOf(step, 'releaseTimeout')}`);

@@ -23,6 +23,8 @@ const RECORD = v.object({
   dueMs: TIME,
   /** Why the last attempt has failed. The text never quotes an app's output. */
   failure: v.optional(v.string()),
+  /** The kind of that failure. Notifications report it instead of `failure`, which can quote restic. */
+  failureKind: v.optional(v.string()),
   /** Whether the whole run has failed, and not only this app's backup. */
   isShared: v.optional(v.boolean()),
   /** The IDs of the volumes that the earlier backups were taken from, by name. */
@@ -36,6 +38,8 @@ const RECORD = v.object({
 export type BackupRecord = v.InferOutput<typeof RECORD>;
 
 export interface BackupProblem {
+  /** `missed`, `killed`, or the kind of the recorded failure. Records of Steppe 0.6.0 have none. */
+  readonly kind: string | undefined;
   readonly cause: string;
   /** Whether the whole run has failed, and not only this app's backup. */
   readonly isShared: boolean;
@@ -82,15 +86,16 @@ export async function acceptVolume(client: ApiClient, app: string, name: string)
  * next is not overdue.
  */
 export function judgeBackup(
-  { dueMs, failure, isShared = false, lockedSinceMs }: BackupRecord,
+  { dueMs, failure, failureKind, isShared = false, lockedSinceMs }: BackupRecord,
   nowMs: number,
   graceMs = GRACE_MS,
 ): BackupProblem | undefined {
   if (dueMs === undefined) return undefined;
-  if (failure !== undefined) return { cause: oneLine(failure.slice(0, MAX_FAILURE_LENGTH)), isShared };
+  if (failure !== undefined)
+    return { kind: failureKind, cause: oneLine(failure.slice(0, MAX_FAILURE_LENGTH)), isShared };
   if (nowMs <= dueMs + graceMs) return undefined;
   const due = `${new Date(dueMs).toJSON().slice(0, 16)}Z`;
-  const cause =
-    lockedSinceMs === undefined ? `The backup that was due at ${due} is missing` : 'A run was killed before its end';
-  return { cause, isShared: true };
+  return lockedSinceMs === undefined
+    ? { kind: 'missed', cause: `The backup that was due at ${due} is missing`, isShared: true }
+    : { kind: 'killed', cause: 'A run was killed before its end', isShared: true };
 }

@@ -122,10 +122,20 @@ test('a missed backup stays a finding while the next one runs, and a failing rep
   });
   expect(during).toMatchObject([{ subject: { kind: 'backups' } }]);
   expect((await examine(shop)).findings).toMatchObject([
-    { cause: expect.not.stringContaining('bucket'), causeWithOutput: 'The repository cannot be used: the bucket is gone' },
+    {
+      cause: expect.not.stringContaining('bucket'),
+      causeWithOutput: 'The repository cannot be used: the bucket is gone',
+    },
   ]);
   const { out } = await shop.succeed('app status');
   expect([out.includes('outside the app'), out.includes('bucket')]).toEqual([true, false]);
+});
+
+test('no old backup is deleted after the backup of the region has failed', async () => {
+  const retain = jest.fn(() => Promise.resolve());
+  const output = await runBackup(await backedUp(), { open: () => Promise.resolve({ ...RESTIC, retain }) });
+  expect(output).toContain('The region was not backed up');
+  expect(retain).not.toHaveBeenCalled();
 });
 
 test('a volume that has replaced another is not backed up until somebody accepts it', async () => {

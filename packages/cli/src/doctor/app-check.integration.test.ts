@@ -4,7 +4,11 @@ import { APP_CHECK, Deadline, RegionReader, type Facts, type Outcome } from '@st
 import { CRON, denied, Shop, VITE } from '../testing/shop.js';
 
 const NAMED = [
-  { severity: 'critical', subject: { label: 'app shop in default' }, remedy: expect.stringContaining('steppe upgrade -jobs') },
+  {
+    severity: 'critical',
+    subject: { label: 'app shop in default' },
+    remedy: expect.stringContaining('steppe upgrade -jobs'),
+  },
 ];
 
 async function judge({ address, server: { token } }: Shop): Promise<readonly Outcome[]> {
@@ -60,7 +64,9 @@ test('a job file has its own remedy, a stopped app none, and what cannot be read
   expect(await judge(shop)).toMatchObject([{ remedy: expect.stringContaining('-output') }]);
   expect((await shop.succeed('deploy -output')).out).toContain('steppe_deploy_helper');
   shop.intercept['GET /v1/job/shop'] = denied;
-  expect(await judge(shop)).toEqual([{ subject: expect.objectContaining({ kind: 'app', id: 'shop' }), reason: expect.stringContaining('token') }]);
+  expect(await judge(shop)).toEqual([
+    { subject: expect.objectContaining({ kind: 'app', id: 'shop' }), reason: expect.stringContaining('token') },
+  ]);
   await shop.api.delete('/v1/job/{id}', { id: 'shop' });
   expect(await judge(shop)).toEqual([]);
   shop.intercept['GET /v1/jobs'] = denied;

@@ -93,7 +93,9 @@ test('a failed cron run is reported once, also between two polls, after a restar
   };
   await launch('failed');
   await launch('complete');
-  const reported = [expect.stringMatching(/^job shop\/cron-sums in default: Last run: Task "app"[^|]*$/)];
+  const reported = [
+    expect.stringMatching(/^job shop\/cron-sums in default: Last run: Task "app"[^|]*: Exit Code: \d+$/),
+  ];
   expect(await watch.poll()).toEqual(reported);
   expect(await watch.poll(1)).toEqual(['ended job shop/cron-sums in default']);
 
@@ -215,4 +217,36 @@ test('only the first poll reads the jobs of apps', async () => {
   expect(watch.paths.splice(0)).toContain('/v1/job/shop');
   await watch.poll(1);
   expect(watch.paths).not.toContain('/v1/job/shop');
+});
+
+test('the reason from a server that reports no cause is left out of a notification, but the doctor shows it', async () => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  const job = { Namespace: 'default', ID: 'shop', ParentID: '', Status: 'failing', Reason: `No token ${CANARY}` };
+  shop.intercept['GET /v1/jobs/health'] = () => ({ body: [job] });
+  expect(await watch.poll()).toEqual(['job shop in default: It is failing']);
+  expect((await shop.run('doctor')).out).toContain(job.Reason);
+});
+
+test.each([
+  ['app', 'Its backup has failed'],
+  [undefined, 'The last backup has failed'],
+])('a failed backup of the kind %s is reported without its recorded text', async (failureKind, cause) => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  await updateBackupRecord(shop.api, 'shop', { dueMs: Date.now() + 3_600_000, failure: CANARY, failureKind });
+  expect(await watch.poll()).toEqual([`app shop in default: ${cause}`]);
+});
+
+test('the state of Steppe 0.6.0 repeats no alert that still fires, and resolves the others', async () => {
+  const shop = await Shop.deployed(CRON);
+  const watch = await Watch.start(shop);
+  shop.node.batch = 'failed';
+  await shop.launch();
+  const cronAlert = '["swkQ41pSMc","wOH9EW60f2","jobs.failing","job shop/cron-sums in default",2,0]';
+  const outageAlert = '["uZGkmxsKos","xpfSmBv0Fl","region.connection","the region",2,0]';
+  watch.stored = `{"version":1,"entries":[${cronAlert},${outageAlert}]}`;
+  watch.restart();
+  expect(await watch.poll()).toEqual(['ended the region']);
+  expect(watch.stored).toContain(cronAlert);
 });

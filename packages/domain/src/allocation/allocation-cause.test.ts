@@ -136,3 +136,23 @@ test('a value that went missing while its task ran hides no other cause', () => 
 test('bounds the reason', () => {
   expect(causeOf([event('Driver Failure', 'x'.repeat(100_000))])?.reason).toHaveLength(503);
 });
+
+test.each([
+  ['exit', event('Terminated', 'Exit Code: 1, Exit Message: "SECRET"', { exit_code: '1', exit_message: 'SECRET' })],
+  ['artifact', event('Failed Artifact Download', 'failed to download artifact "https://a:SECRET@example.com"')],
+  ['template', event('Killing', 'Template failed: cannot parse "SECRET"')],
+  ['missing', event('Template', 'Missing: nomad.var.block(SECRET)')],
+  ['driver', event('Driver Failure', 'failed to launch command "run --password=SECRET"')],
+  ['config', event('Failed Validation', 'SECRET is not a valid option')],
+  ['setup', event('Setup Failure', 'SECRET')],
+  ['check', event('Restart Signaled', 'healthcheck: check "SECRET" unhealthy')],
+  ['unhealthy', event('Plugin became unhealthy', 'Error: SECRET')],
+])('the summary of a cause of the kind %s leaves out the output that its reason quotes', (kind, last) => {
+  const quoted = expect.stringContaining('SECRET');
+  expect(causeOf([last])).toMatchObject({
+    kind,
+    reason: quoted,
+    output: quoted,
+    summary: expect.not.stringContaining('SECRET'),
+  });
+});

@@ -66,7 +66,12 @@ const SUMMARIES = {
 type QuotedKind = keyof typeof SUMMARIES;
 
 const ownFinding = (kind: CauseKind, reason: string): Finding => ({ kind, reason, summary: reason, output: '' });
-const quotedFinding = (kind: QuotedKind, output: string): Finding => ({ kind, reason: output, summary: SUMMARIES[kind], output });
+const quotedFinding = (kind: QuotedKind, output: string): Finding => ({
+  kind,
+  reason: output,
+  summary: SUMMARIES[kind],
+  output,
+});
 
 /**
  * The cause of an allocation's failure, restarts or wait; `undefined` if nothing is wrong. A stopped allocation keeps the cause
@@ -97,9 +102,11 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
     (isUnhealthy ? ofTask(({ events }) => healthFinding(events)) : undefined);
   if (cause !== undefined) return cause;
   if (clientStatus === 'failed') {
-const failed = ownFinding('setup', 'The allocation has failed');
-return causeOf(clientDescription === '' ? failed : { ...failed, reason: clientDescription, output: clientDescription });
-}
+    const failed = ownFinding('setup', 'The allocation has failed');
+    return causeOf(
+      clientDescription === '' ? failed : { ...failed, reason: clientDescription, output: clientDescription },
+    );
+  }
   if (clientDescription.includes(TIME_LIMIT)) return causeOf(quotedFinding('timeout', clientDescription));
   // Allocations that are stopped before their health is decided are unhealthy too.
   if (isUnhealthy && desiredStatus === 'run') return causeOf(ownFinding('unhealthy', 'Marked as unhealthy'));
@@ -238,9 +245,9 @@ function exitFinding({ details, displayMessage }: TaskEvent, next: TaskEvent | u
 function eventFinding(event: TaskEvent, next: TaskEvent | undefined): Finding | undefined {
   const { type, displayMessage: reason } = event;
   if (type === PLUGIN_UNHEALTHY) {
-const summary = 'The CSI plugin is unhealthy';
-return { kind: 'unhealthy', reason: `${summary}. ${reason}`, summary, output: reason };
-}
+    const summary = 'The CSI plugin is unhealthy';
+    return { kind: 'unhealthy', reason: `${summary}. ${reason}`, summary, output: reason };
+  }
   const kind = START_FAILURES.get(type) ?? kindByText(event);
   if (kind === 'check') return checkFinding(event) ?? quotedFinding(kind, reason);
   if (kind !== undefined) return quotedFinding(kind, reason);

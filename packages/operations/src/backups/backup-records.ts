@@ -8,6 +8,7 @@ import {
   type BackupRecord,
 } from '@steppe/apps/internal';
 import { splitJobId } from '@steppe/domain/apps/internal';
+import { FAILURES } from './failures.js';
 import { BACKUPS_JOB } from './stored-secrets.js';
 
 /** The record of the region is kept like that of an app of this name. */
@@ -61,11 +62,9 @@ export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): Bac
   const isRunning = runs.some(({ Status }) => Status === 'running');
   const problem = region && judgeBackup(region, nowMs, isRunning ? Infinity : slackOf(region));
   const isBlocked = problem !== undefined && runs.length > 0 && !isRunning;
-  return isBlocked
-    ? { ...problem, cause: 'A backup cannot be placed, because its node is absent or lacks room' }
-    : problem;
+  return isBlocked ? { ...problem, kind: 'unplaced', cause: FAILURES.unplaced } : problem;
 }
 
 /** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */
 export const carryOver = (problem: BackupProblem | undefined): BackupRecord =>
-  problem === undefined ? {} : { failure: problem.cause, isShared: problem.isShared };
+  problem === undefined ? {} : { failure: problem.cause, failureKind: problem.kind, isShared: problem.isShared };

@@ -3,7 +3,19 @@ import type { NodeListStub } from '@steppe/api';
 import { shorten } from '@steppe/values';
 
 export interface Subject {
-  readonly kind: 'region' | 'machine' | 'file' | 'agent' | 'server' | 'node' | 'plugin' | 'ingress' | 'backups' | 'namespace' | 'domain' | NamespacedKind;
+  readonly kind:
+    | 'region'
+    | 'machine'
+    | 'file'
+    | 'agent'
+    | 'server'
+    | 'node'
+    | 'plugin'
+    | 'ingress'
+    | 'backups'
+    | 'namespace'
+    | 'domain'
+    | NamespacedKind;
   /** The text that people see, such as `job shop in default`. */
   readonly label: string;
   /** The complete ID or name, which the label may shorten. */
@@ -26,7 +38,10 @@ export const fileSubject = (paths: readonly string[]): Subject => ({ kind: 'file
 export const agentAt = (address: string): Subject => ({ kind: 'agent', label: `the agent at ${address}` });
 
 /** The agent on this machine that has these configuration files. */
-export const agentOf = (paths: readonly string[]): Subject => ({ kind: 'agent', label: `the agent of ${paths.join(', ')}` });
+export const agentOf = (paths: readonly string[]): Subject => ({
+  kind: 'agent',
+  label: `the agent of ${paths.join(', ')}`,
+});
 
 export const serverSubject = (name: string): Subject => ({ kind: 'server', label: `server ${name}`, id: name });
 
@@ -37,9 +52,19 @@ export const nodeSubject = ({ Name, ID }: Pick<NodeListStub, 'Name' | 'ID'>): Su
   id: ID,
 });
 
-export const namespaceSubject = (namespace: string): Subject => ({ kind: 'namespace', label: `namespace ${namespace}`, id: namespace, namespace });
+export const namespaceSubject = (namespace: string): Subject => ({
+  kind: 'namespace',
+  label: `namespace ${namespace}`,
+  id: namespace,
+  namespace,
+});
 
-export const domainSubject = (name: string, namespace: string): Subject => ({ kind: 'domain', label: `domain ${name}`, id: name, namespace });
+export const domainSubject = (name: string, namespace: string): Subject => ({
+  kind: 'domain',
+  label: `domain ${name}`,
+  id: name,
+  namespace,
+});
 
 export const namespacedSubject = (kind: NamespacedKind, namespace: string, id: string): Subject => ({
   kind,

@@ -1,4 +1,5 @@
 import type { Node, NodeListStub } from '@steppe/api';
+import { nodeConditions, type NodeCondition } from '@steppe/operations/conditions/internal';
 import { shortened } from '../../data/message-text.js';
 import { timeOf, type Problem } from './problem.js';
 
@@ -11,7 +12,7 @@ export const TROUBLED_NODES = [
   '(any Drivers as name, driver { driver.Detected == true and driver.Healthy == false })',
 ].join(' or ');
 
-/** What only the complete node has. */
+/** The fields of a node that the list of nodes lacks. */
 export type NodeDetails = Pick<Node, 'DrainStrategy' | 'Events' | 'StatusUpdatedAt'>;
 type Finding = Pick<Problem, 'status' | 'cause' | 'sinceMs' | 'deadlineMs'>;
 
@@ -19,24 +20,47 @@ const MAX_TEXT = 160;
 
 const withText = (lead: string, text = ''): string => (text === '' ? lead : `${lead}: ${shortened(text, MAX_TEXT)}`);
 
-function ofStatus(
-  { Status: status, StatusDescription, Unheard }: NodeListStub,
-  details?: NodeDetails,
-): Finding | undefined {
-  const sinceMs = (details?.StatusUpdatedAt ?? 0) * 1_000;
-  if (Unheard === true) return { status: 'unheard', sinceMs: 0, cause: StatusDescription };
-  if (status === 'ready') return undefined;
-  if (status === 'down') return { status, sinceMs, cause: 'Its heartbeats have stopped' };
-  if (status === 'disconnected') {
-    return { status, sinceMs, cause: 'Its heartbeats have stopped, but its allocations may reconnect' };
-  }
-  return StatusDescription === '' ? undefined : { status, sinceMs, cause: withText('Not ready', StatusDescription) };
+/** Shows the most important condition that the doctor's rules find, with the times and details that the node has. */
+export function nodeProblem(node: NodeListStub, details?: NodeDetails): Problem | undefined {
+  const [condition] = nodeConditions(node);
+  if (condition === undefined) return undefined;
+  return {
+    kind: 'node',
+    key: node.ID,
+    subject: node.Name,
+    href: `/clients/${node.ID}`,
+    ...present(condition, node, details),
+  };
 }
 
-function ofDrain({ Drain, LastDrain }: NodeListStub, details?: NodeDetails): Finding | undefined {
-  if (!Drain) return undefined;
+function present(
+  { kind, cause, driver = '', output }: NodeCondition,
+  node: NodeListStub,
+  details?: NodeDetails,
+): Finding {
+  const text = shortened(cause, MAX_TEXT);
+  const statusSinceMs = (details?.StatusUpdatedAt ?? 0) * 1_000;
+  switch (kind) {
+    case 'unheard':
+      return { status: kind, cause: text, sinceMs: 0 };
+    case 'lost':
+      return { status: node.Status === 'disconnected' ? 'disconnected' : 'down', cause: text, sinceMs: statusSinceMs };
+    case 'initializing':
+      return { status: kind, cause: text, sinceMs: statusSinceMs };
+    case 'draining':
+      return presentDrain(text, node, details);
+    case 'ineligible':
+      return presentIneligibility(text, node, details);
+    case 'notice':
+      return { status: 'unhealthy', cause: text, sinceMs: 0 };
+    case 'driver':
+      return { status: 'unhealthy', cause: withText(text, output), sinceMs: timeOf(node.Drivers[driver]?.UpdateTime) };
+  }
+}
+
+function presentDrain(cause: string, { LastDrain }: NodeListStub, details?: NodeDetails): Finding {
   const deadlineMs = timeOf(details?.DrainStrategy?.ForceDeadline);
-  const lead = details?.DrainStrategy && deadlineMs === 0 ? 'Drain without a deadline' : 'Drain in progress';
+  const lead = details?.DrainStrategy && deadlineMs === 0 ? `${cause} without a deadline` : cause;
   return {
     status: 'draining',
     cause: withText(lead, LastDrain?.Meta?.['message']),
@@ -45,33 +69,10 @@ function ofDrain({ Drain, LastDrain }: NodeListStub, details?: NodeDetails): Fin
   };
 }
 
-/** A ready node under disk pressure says so in its status description. */
-const ofDescription = ({ StatusDescription }: NodeListStub): Finding | undefined =>
-  StatusDescription ? { status: 'unhealthy', cause: shortened(StatusDescription, MAX_TEXT), sinceMs: 0 } : undefined;
-
-function ofDrivers({ Drivers }: NodeListStub): Finding | undefined {
-  const [first, ...others] = Object.entries(Drivers ?? {}).filter(([, { Detected, Healthy }]) => Detected && !Healthy);
-  if (first === undefined) return undefined;
-  const [name, { HealthDescription, UpdateTime }] = first;
-  const lead = `Driver ${shortened(name, 32)} ${others.length === 0 ? 'is' : `and ${others.length} more are`} unhealthy`;
-  return { status: 'unhealthy', cause: withText(lead, HealthDescription), sinceMs: timeOf(UpdateTime) };
-}
-
-function ofEligibility({ SchedulingEligibility, LastDrain }: NodeListStub, details?: NodeDetails): Finding | undefined {
-  if (SchedulingEligibility === 'eligible') return undefined;
+/** Node events have Nomad's messages and no types, so the event that made the node ineligible is found by its text. */
+function presentIneligibility(cause: string, { LastDrain }: NodeListStub, details?: NodeDetails): Finding {
   const event = details?.Events?.findLast(({ Message }) => /as ineligible|drain (complete|disabled)/.test(Message));
   const found = { status: 'ineligible', sinceMs: timeOf(event?.Timestamp) } as const;
-  if (event === undefined) return { ...found, cause: 'It gets no new allocations' };
+  if (event === undefined) return { ...found, cause };
   return { ...found, cause: withText(event.Message, event.Subsystem === 'Drain' ? LastDrain?.Meta?.['message'] : '') };
-}
-
-/** The first thing that keeps a node from full service, in the order in which the servers count nodes. */
-export function nodeProblem(node: NodeListStub, details?: NodeDetails): Problem | undefined {
-  const found =
-    ofStatus(node, details) ??
-    ofDrain(node, details) ??
-    ofEligibility(node, details) ??
-    ofDescription(node) ??
-    ofDrivers(node);
-  return found && { kind: 'node', key: node.ID, subject: node.Name, href: `/clients/${node.ID}`, ...found };
 }

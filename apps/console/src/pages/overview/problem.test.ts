@@ -35,11 +35,19 @@ const drain = (ForceDeadline: string) => ({ DrainStrategy: { ForceDeadline } });
 test.each<[object, object | undefined, object | undefined]>([
   [driver(false), undefined, undefined],
   [{ Status: 'initializing' }, undefined, undefined],
-  [{ Status: 'initializing', StatusDescription: 'no memory' }, undefined, { cause: 'Not ready: no memory' }],
-  [driver(true), undefined, { status: 'unhealthy', cause: 'Driver docker is unhealthy: Gone' }],
+  [
+    { Status: 'initializing', StatusDescription: 'no memory' },
+    undefined,
+    { cause: 'It gets no allocations: no memory' },
+  ],
+  [driver(true), undefined, { status: 'unhealthy', cause: 'Its driver docker is unhealthy: Gone' }],
   [{ ...DRAINING, Status: 'down' }, { StatusUpdatedAt: 7 }, { status: 'down', sinceMs: 7_000 }],
-  [DRAINING, drain('1970-01-01T00:00:09Z'), { cause: 'Drain in progress: new disk', deadlineMs: 9_000 }],
-  [DRAINING, drain('0001-01-01T00:00:00Z'), { cause: 'Drain without a deadline: new disk', deadlineMs: undefined }],
+  [DRAINING, drain('1970-01-01T00:00:09Z'), { cause: 'It is draining: new disk', deadlineMs: 9_000 }],
+  [
+    DRAINING,
+    drain('0001-01-01T00:00:00Z'),
+    { cause: 'It is draining without a deadline: new disk', deadlineMs: undefined },
+  ],
   [INELIGIBLE, undefined, { status: 'ineligible', sinceMs: 0 }],
   [
     INELIGIBLE,
@@ -70,8 +78,10 @@ test('servers: gossip overrules autopilot, and each warning is listed once', () 
     'failed b',
     'unhealthy c',
     'failed removed',
-    'warning a',
+    'warning The region',
     'warning This agent',
   ]);
-  expect(problems[1]?.cause).toBe('Its last contact with the leader was 12s ago, and its index is 500 behind');
+  expect(problems[1]?.cause).toBe(
+    'It does not keep up with the leader: its last contact was 12s ago, and its index is 500 behind',
+  );
 });

@@ -1,4 +1,5 @@
 import type { AgentHealthResponse, AgentMember, OperatorHealthReply, ServerHealth } from '@steppe/api';
+import { serverConditions, type ServerCondition } from '@steppe/operations/conditions/internal';
 import { nameOfPeer } from '../../data/outage/quorum.js';
 import { timeOf, type Problem } from './problem.js';
 
@@ -17,40 +18,37 @@ interface Server {
   readonly sinceMs: number;
 }
 
-const FAILED = { status: 'failed', cause: 'It does not answer the other servers' } as const;
-
-function whyUnhealthy({ SerfStatus, LastContact, LastIndex }: ServerHealth, leader?: ServerHealth): string {
-  if (SerfStatus !== 'alive') return 'It still counts towards the quorum, but is not running or cannot be reached';
-  const behind = (leader?.LastIndex ?? 0) - LastIndex;
+function causeOf({ kind, cause, peer }: ServerCondition, leader?: ServerHealth): string {
+  if (kind !== 'lagging' || peer === undefined) return cause;
+  const behind = (leader?.LastIndex ?? 0) - peer.LastIndex;
   const lag = behind > 0 ? `, and its index is ${behind.toLocaleString('en')} behind` : '';
-  return `Its last contact with the leader was ${LastContact.replace(/\.\d+/, '')} ago${lag}`;
+  return `${cause}: its last contact was ${peer.LastContact.replace(/\.\d+/, '')} ago${lag}`;
 }
 
-/** Autopilot knows more, but needs a leader and forgets the failed servers that it has removed. */
+/** Lists the servers that autopilot or gossip knows, each with the condition that the doctor's rules find. */
 export function serversOf({ autopilot, members = [] }: ServerFacts): readonly Server[] {
   const peers = autopilot?.Servers ?? [];
   const leader = peers.find(({ Leader }) => Leader);
-  const failed = new Set(members.filter(({ Status }) => Status === 'failed').map(({ Name }) => Name));
-  const ofPeer = (peer: ServerHealth): Server => {
-    const known = {
-      name: nameOfPeer({ ...peer, Node: peer.Name }),
-      sinceMs: peer.Healthy ? 0 : timeOf(peer.StableSince),
+  const conditions = serverConditions(members, peers);
+  const describe = (name: string, peer?: ServerHealth): Server => {
+    const condition = conditions.find((each) => (peer === undefined ? each.name === name : each.peer === peer));
+    if (condition === undefined)
+      return { name, status: peer === undefined ? 'alive' : 'healthy', cause: '', sinceMs: 0 };
+    const status = condition.kind === 'failed' || peer?.SerfStatus === 'failed' ? 'failed' : 'unhealthy';
+    return {
+      name,
+      status,
+      cause: causeOf(condition, leader),
+      sinceMs: peer?.Healthy === false ? timeOf(peer.StableSince) : 0,
     };
-    if (peer.SerfStatus === 'failed' || failed.has(peer.Name)) return { ...known, ...FAILED };
-    return peer.Healthy
-      ? { ...known, status: 'healthy', cause: '' }
-      : { ...known, status: 'unhealthy', cause: whyUnhealthy(peer, leader) };
   };
-  const others = members
-    .filter(({ Name, Status }) => ['alive', 'failed'].includes(Status) && !peers.some((peer) => peer.Name === Name))
-    .map(
-      ({ Name: name }): Server => ({
-        name,
-        sinceMs: 0,
-        ...(failed.has(name) ? FAILED : { status: 'alive', cause: '' }),
-      }),
-    );
-  return [...peers.map(ofPeer), ...others];
+  const others = members.filter(
+    ({ Name, Status }) => ['alive', 'failed'].includes(Status) && !peers.some((peer) => peer.Name === Name),
+  );
+  return [
+    ...peers.map((peer) => describe(nameOfPeer({ ...peer, Node: peer.Name }), peer)),
+    ...others.map(({ Name }) => describe(Name)),
+  ];
 }
 
 const problem = (status: Problem['status'], subject: string, text: string): Problem => ({
@@ -68,12 +66,12 @@ export function serverProblems(facts: ServerFacts): readonly Problem[] {
     status === 'failed' || status === 'unhealthy' ? { ...problem(status, name, cause), sinceMs } : [],
   );
   const clocks = facts.autopilot?.ClockWarnings ?? [];
-  const ofClocks = clocks.map((text) => problem('warning', /of server (\S+)/.exec(text)?.[1] ?? 'Leader', text));
-  const ofAgent = [facts.agent?.server, facts.agent?.client].flatMap((role) =>
+  const clockProblems = clocks.map((text) => problem('warning', 'The region', text));
+  const agentProblems = [facts.agent?.server, facts.agent?.client].flatMap((role) =>
     role === undefined || role.message === 'ok' || role.message.split('. ').every((text) => clocks.includes(text))
       ? []
       : { ...problem(role.ok ? 'warning' : 'unhealthy', 'This agent', role.message), href: '/agent' },
   );
   // Both roles of an agent report what they share, such as its certificate.
-  return [...new Map([...servers, ...ofClocks, ...ofAgent].map((each) => [each.key, each])).values()];
+  return [...new Map([...servers, ...clockProblems, ...agentProblems].map((each) => [each.key, each])).values()];
 }

@@ -31,7 +31,11 @@ const HOLD_TIMES: Readonly<Record<string, number>> = {
   'servers.count': MAINTENANCE_HOLD_MS,
 };
 /** The kinds of these checks are separate problems. The kinds of other checks are phases of one problem. */
-const CHECKS_WITH_SEPARATE_KINDS: ReadonlySet<string> = new Set(['security.isolation', 'nodes.disks', 'servers.schedulers']);
+const CHECKS_WITH_SEPARATE_KINDS: ReadonlySet<string> = new Set([
+  'security.isolation',
+  'nodes.disks',
+  'servers.schedulers',
+]);
 const CHECKS_AFFECTED_BY_MAINTENANCE: ReadonlySet<string> = new Set(['csi.plugins', 'csi.volumes', 'servers.health']);
 
 /** Returns the function that turns the findings of one poll into alerts. */
@@ -72,7 +76,8 @@ function partOf({ check, part, kind = '' }: SafeFinding, job: HealthRow | undefi
   return CHECKS_WITH_SEPARATE_KINDS.has(check) ? kind : '';
 }
 
-const isFailedRun = ({ Status, Periodic, AllocID }: HealthRow): boolean => Status === 'failing' && Periodic && AllocID !== '';
+const isFailedRun = ({ Status, Periodic, AllocID }: HealthRow): boolean =>
+  Status === 'failing' && Periodic && AllocID !== '';
 
 const isRestarting = ({ StatusDescription }: NodeListStub): boolean => StatusDescription.includes(RESTART_NOTICE);
 

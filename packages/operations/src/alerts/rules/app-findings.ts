@@ -13,7 +13,9 @@ export const RELEASE_PART = 'release';
 export function appFindings(record: App): readonly Finding[] {
   const app = withoutOutput(record);
   const releaseFindings = app.Stopped ? [] : findingsOf({ ...app, CronTasks: [] }, 'release', app.Name);
-  const cronFindings = app.CronTasks.flatMap((task) => findingsOf({ ...app, CronTasks: [task] }, 'cron', cronId(app.Name, task.Name)));
+  const cronFindings = app.CronTasks.flatMap((task) =>
+    findingsOf({ ...app, CronTasks: [task] }, 'cron', cronId(app.Name, task.Name)),
+  );
   return [...releaseFindings, ...cronFindings];
 }
 

@@ -51,7 +51,8 @@ function* ingressGaps({ domains }: RegionFacts): Generator<string> {
     return;
   }
   // An ingress that is not running shows neither its certificates nor its version.
-  if (domains.Address === '') yield* domains.Domains.map(({ Name, Namespace }) => gapKey('jobs.domains', domainSubject(Name, Namespace).label));
+  if (domains.Address === '')
+    yield* domains.Domains.map(({ Name, Namespace }) => gapKey('jobs.domains', domainSubject(Name, Namespace).label));
   if (domains.Namespaces?.length && domains.traefik === undefined) yield gapKey('jobs.traefik');
 }
 

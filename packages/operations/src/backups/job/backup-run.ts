@@ -8,6 +8,7 @@ import { hostname } from 'node:os';
 import { carryOver, listRecords, REGION_RECORD, type BackupRecords } from '../backup-records.js';
 import { nextRunMs, readSettings, retentionFlags } from '../backups-job.js';
 import type { AppWithVolumes } from '../covered-volumes.js';
+import { FAILURES, type FailureKind } from '../failures.js';
 import { BACKUPS_JOB } from '../stored-secrets.js';
 import { backUpApps } from './back-up-apps.js';
 import { backUpRegion } from './back-up-region.js';
@@ -17,15 +18,13 @@ import { awaitLocks, type LockContext } from './stale-locks.js';
 
 /** A run that starts this much after its due time still counts as punctual. */
 const START_SLACK_MS = 120_000;
-/** An app's record gets this text instead of an error of the repository or the servers, which its team must not see. */
-const SHARED_FAILURE = 'Its backup has failed, for a cause outside the app';
 
 /** One run of the backups: the region, then the apps, then retention. It records each result as soon as it is known. */
 export class BackupRun {
   readonly #deps: RunDeps;
   readonly #client: ApiClient;
   /** The first failure that concerns more than a single app. */
-  #failure: string | undefined;
+  #failure: { readonly kind: FailureKind; readonly text: string } | undefined;
   #hasFailedApp = false;
 
   constructor(deps: RunDeps) {
@@ -39,7 +38,7 @@ export class BackupRun {
     const locks = await this.#recordStart(records.region);
     const apps = await prepareApps(records.apps, this.#deps);
     if (!(await this.#openRepository(locks))) {
-      for (const app of apps) await this.#recordApp(app, { failure: SHARED_FAILURE, isShared: true });
+      for (const app of apps) await this.#recordApp(app, { failure: FAILURES.shared, isShared: true });
       return this.#recordEnd({});
     }
     const hasCompleteBackup = await this.#backUpRegion();
@@ -81,7 +80,7 @@ export class BackupRun {
       await awaitLocks(await open(signal), 'shared', locks);
       return true;
     } catch (error) {
-      this.#fail(`The repository cannot be used: ${errorMessage(error)}`);
+      this.#fail('repository', `${FAILURES.repository}: ${errorMessage(error)}`);
       return false;
     }
   }
@@ -95,10 +94,11 @@ export class BackupRun {
       const [lost] = missingUploads;
       if (lost === undefined) return true;
       this.#fail(
+        'uploads',
         `No server has the upload ${lost.digest} of the namespace ${lost.namespace}, so no old backup is deleted. Deploy its job again.`,
       );
     } catch (error) {
-      this.#fail(`The region was not backed up: ${errorMessage(error)}`);
+      this.#fail('region', `${FAILURES.region}: ${errorMessage(error)}`);
     }
     return false;
   }
@@ -115,7 +115,7 @@ export class BackupRun {
       });
       return true;
     } catch (error) {
-      this.#fail(`Old backups were not deleted: ${errorMessage(error)}`);
+      this.#fail('retention', `${FAILURES.retention}: ${errorMessage(error)}`);
       return false;
     }
   }
@@ -129,22 +129,28 @@ export class BackupRun {
       if ((await unlessMissing(client.get('/v1/job/{id}', { id: app }))) === undefined) return;
       if (failure === undefined) log(`Backed up ${namespace}/${app}.`);
       else if (!isShared) log(`${namespace}/${app}: ${failure}`);
-      else if (failure !== SHARED_FAILURE) this.#fail(`${namespace}/${app} was not backed up: ${failure}`);
+      // If the run has failed as a whole, that is logged already.
+      else if (failure !== FAILURES.shared) this.#fail('apps', `${namespace}/${app} was not backed up: ${failure}`);
       this.#hasFailedApp ||= failure !== undefined;
       const dueMs = await this.#nextDueMs();
-      await updateBackupRecord(client, app, { ...result, failure: isShared ? SHARED_FAILURE : failure, dueMs });
+      // The app's team can read its record, and must not see the errors of the repository or the servers.
+      const visible = isShared
+        ? { failure: FAILURES.shared, failureKind: 'shared' }
+        : { failure, failureKind: failure && 'app' };
+      await updateBackupRecord(client, app, { ...result, ...visible, dueMs });
     } catch (error) {
-      this.#fail(`The result of ${namespace}/${app} was not recorded: ${errorMessage(error)}`);
+      this.#fail('record', `The result of ${namespace}/${app} was not recorded: ${errorMessage(error)}`);
     }
   }
 
-  #fail(text: string): void {
+  #fail(kind: FailureKind, text: string): void {
     this.#deps.log(oneLine(text));
-    this.#failure ??= text;
+    this.#failure ??= { kind, text };
   }
 
   async #recordEnd(change: BackupRecord): Promise<boolean> {
-    await this.#recordRegion({ ...change, failure: this.#failure, dueMs: await this.#nextDueMs() });
+    const { kind, text } = this.#failure ?? {};
+    await this.#recordRegion({ ...change, failure: text, failureKind: kind, dueMs: await this.#nextDueMs() });
     return this.#failure === undefined && !this.#hasFailedApp;
   }
 

@@ -47,10 +47,15 @@ const agentVersion = (subject: Subject, build: string | undefined, installed: st
   installed,
   refusal: versionRefusal('It', steppeVersionIn(build)),
 });
-const serverVersion = ({ Name, Tags }: AgentMember): AgentVersion => agentVersion(serverSubject(Name), Tags?.['build'], Tags?.[INSTALLED_VERSION.tag]);
-const nodeVersion = (node: NodeListStub): AgentVersion => agentVersion(nodeSubject(node), node.Version, node.InstalledVersion);
+const serverVersion = ({ Name, Tags }: AgentMember): AgentVersion =>
+  agentVersion(serverSubject(Name), Tags?.['build'], Tags?.[INSTALLED_VERSION.tag]);
+const nodeVersion = (node: NodeListStub): AgentVersion =>
+  agentVersion(nodeSubject(node), node.Version, node.InstalledVersion);
 
-function* judgeVersion({ subject, running, installed, refusal }: AgentVersion, newest: string | undefined): Generator<Finding> {
+function* judgeVersion(
+  { subject, running, installed, refusal }: AgentVersion,
+  newest: string | undefined,
+): Generator<Finding> {
   if (refusal !== undefined) {
     const remedy = 'Follow the manual of that release, and use its command line until then.';
     yield { severity: 'critical', subject, cause: refusal, remedy };
@@ -58,7 +63,12 @@ function* judgeVersion({ subject, running, installed, refusal }: AgentVersion, n
   }
   if (newest !== undefined && running !== newest) {
     const remedy = 'Finish the upgrade: the servers one at a time, then the client agents.';
-    yield { severity: 'warning', subject, cause: `It runs version ${running}, and the newest server ${newest}`, remedy };
+    yield {
+      severity: 'warning',
+      subject,
+      cause: `It runs version ${running}, and the newest server ${newest}`,
+      remedy,
+    };
   }
   if (installed !== undefined) {
     const cause = `It runs version ${running}, and its installed version is ${shorten(installed)}`;
@@ -70,7 +80,10 @@ function* judgeVersion({ subject, running, installed, refusal }: AgentVersion, n
 function versionFindings({ region }: Facts): readonly Outcome[] {
   const servers = (valueOf(region.servers) ?? []).filter(({ Status }) => Status === 'alive').map(serverVersion);
   const nodes = (valueOf(region.nodes) ?? []).filter(({ Status }) => Status !== 'down').map(nodeVersion);
-  const newest = servers.map(({ running }) => running).toSorted(compareVersionTexts).at(-1);
+  const newest = servers
+    .map(({ running }) => running)
+    .toSorted(compareVersionTexts)
+    .at(-1);
   return [
     ...given(region.servers, () => []),
     ...given(region.nodes, () => []),

@@ -3,6 +3,7 @@ import { shellWord } from '@steppe/command-line';
 import { formatSpan } from '@steppe/command-line/internal';
 import { shorten } from '@steppe/values';
 import { judgeRegion, type BackupRecords, type OwnedRecord } from '../../backups/backup-records.js';
+import { summarizeProblem } from '../../backups/failures.js';
 import { valueOf } from '../facts/fact.js';
 import { BACKUPS, namespacedSubject } from '../subject.js';
 import { given, type Check, type Facts, type Finding } from './check.js';
@@ -15,9 +16,11 @@ const APP_REMEDY =
 const ageOf = (record: OwnedRecord | undefined, nowMs: number): string =>
   record?.goodMs === undefined ? 'none' : `${formatSpan(nowMs - record.goodMs)} old`;
 
-/** A recorded failure can quote restic, so only the doctor shows its text. */
-const causesOf = ({ cause }: BackupProblem): Pick<Finding, 'cause' | 'causeWithOutput'> => ({
- cause: 'The last backup has failed, or is missing', causeWithOutput: cause });
+const causesOf = (problem: BackupProblem): Pick<Finding, 'kind' | 'cause' | 'causeWithOutput'> => ({
+  kind: problem.kind,
+  cause: summarizeProblem(problem),
+  causeWithOutput: problem.cause,
+});
 
 function findingsOf(records: BackupRecords, nowMs: number): readonly Finding[] {
   const runProblem = judgeRegion(records, nowMs);
@@ -42,7 +45,8 @@ function findingsOf(records: BackupRecords, nowMs: number): readonly Finding[] {
     : [{ severity: 'warning', subject: BACKUPS, ...causesOf(runProblem), remedy: RUN_REMEDY }, ...appFindings];
 }
 
-const areEnabled = ({ region, apps }: BackupRecords): boolean => [region, ...apps].some((each) => each?.dueMs !== undefined);
+const areEnabled = ({ region, apps }: BackupRecords): boolean =>
+  [region, ...apps].some((each) => each?.dueMs !== undefined);
 
 export const BACKUP_CHECK: Check = {
   id: 'jobs.backups',

@@ -59,8 +59,10 @@ type VolumeProblem = Pick<Diagnosis<keyof typeof VOLUME_REMEDIES>, 'kind' | 'cau
 
 function* problemsOf(volume: CSIVolumeListStub): Generator<VolumeProblem> {
   const plugin = `plugin ${shorten(volume.PluginID)}`;
-  if (volume.NodesHealthy === 0) yield { kind: 'no-plugin', cause: `It cannot be mounted, because ${plugin} is healthy on no node` };
-  if (volume.ControllerRequired && volume.ControllersHealthy === 0) yield { kind: 'no-controller', cause: `Its ${plugin} has no healthy controller` };
+  if (volume.NodesHealthy === 0)
+    yield { kind: 'no-plugin', cause: `It cannot be mounted, because ${plugin} is healthy on no node` };
+  if (volume.ControllerRequired && volume.ControllersHealthy === 0)
+    yield { kind: 'no-controller', cause: `Its ${plugin} has no healthy controller` };
   if (volume.Deleting) yield { kind: 'deleting', cause: 'Its deletion has not finished, and jobs cannot use it' };
   for (const { NodeName, Status, Problem } of volume.Attachments ?? []) {
     if (Problem === '' || Status === 'attached') continue;

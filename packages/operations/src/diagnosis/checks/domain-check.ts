@@ -89,7 +89,8 @@ function explainCertificate(
     const remedy = `Remove domains, or raise the share with \`${enable(Namespace)} -max-domains=COUNT\`.`;
     return { cause: `It is not served, and the share leaves out domains of the app ${App}`, remedy };
   }
-  if (source === 'own') return { cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' };
+  if (source === 'own')
+    return { cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' };
   if (isWaiting === true && error === undefined) {
     const remedy = `Wait for the next hour, or raise its share with \`${enable(Namespace)} -max-orders=COUNT\`.`;
     return { cause: `It ${problem}, and ${ORDER_IS_WAITING}`, remedy };

@@ -6,7 +6,11 @@ import { ISOLATION_CHECK } from './isolation-check.js';
 const gapsOf = (codes?: readonly string[]): unknown => codes?.map((code) => ({ code, detail: 'the detail' }));
 
 function judge(codes?: readonly string[], { isDev = false, local = [] as string[] } = {}): readonly Outcome[] {
-  const agent = { subject: { label: 'node a' }, settings: { value: { isDev, nodeId: 'a' } }, isolation: { value: gapsOf(codes) } };
+  const agent = {
+    subject: { label: 'node a' },
+    settings: { value: { isDev, nodeId: 'a' } },
+    isolation: { value: gapsOf(codes) },
+  };
   const region = { servers: { value: [] }, nodes: { value: [] }, agents: [agent] };
   return ISOLATION_CHECK.judge({ region, machine: { agents: [{ isolation: gapsOf(local) }] } } as unknown as Facts);
 }

@@ -7,7 +7,8 @@ import { given, operand, type Check, type Finding, type Severity } from './check
 const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
 /** Running an unchanged job again replaces no failed allocation, and the servers do not evaluate a parent job. */
 const RETRIES = {
-  direct: 'After a repair outside the job, `steppe job eval -force-reschedule -namespace=NAMESPACE JOB` replaces failed allocations.',
+  direct:
+    'After a repair outside the job, `steppe job eval -force-reschedule -namespace=NAMESPACE JOB` replaces failed allocations.',
   periodic: 'After a repair outside the job, `steppe job periodic force -namespace=NAMESPACE JOB` starts another run.',
   dispatch: 'After a repair outside the job, dispatch it again.',
 };
@@ -38,8 +39,26 @@ const statusCheck = (status: string, severity: Severity, remedy: (retry: string)
 });
 
 export const JOB_CHECKS: readonly Check[] = [
-  statusCheck('failing', 'critical', (retry) => `${STATUS} shows the failures. Correct the job and run it again, or revert or stop it. For an app, run \`steppe deploy\` or \`steppe app revert\` in its project. ${retry}`),
-  statusCheck('blocked', 'warning', () => `Add or repair what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`),
-  statusCheck('degraded', 'warning', (retry) => `${STATUS} shows which allocations are missing or unhealthy, and why. ${retry}`),
-  statusCheck('deploying', 'warning', () => `Unless the task is still starting, correct it or its check; otherwise the deployment fails at its deadline. ${STATUS} shows the check.`),
+  statusCheck(
+    'failing',
+    'critical',
+    (retry) =>
+      `${STATUS} shows the failures. Correct the job and run it again, or revert or stop it. For an app, run \`steppe deploy\` or \`steppe app revert\` in its project. ${retry}`,
+  ),
+  statusCheck(
+    'blocked',
+    'warning',
+    () => `Add or repair what it lacks, or change the job; it then starts by itself. ${STATUS} shows what is missing.`,
+  ),
+  statusCheck(
+    'degraded',
+    'warning',
+    (retry) => `${STATUS} shows which allocations are missing or unhealthy, and why. ${retry}`,
+  ),
+  statusCheck(
+    'deploying',
+    'warning',
+    () =>
+      `Unless the task is still starting, correct it or its check; otherwise the deployment fails at its deadline. ${STATUS} shows the check.`,
+  ),
 ];

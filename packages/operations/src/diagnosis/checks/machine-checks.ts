@@ -81,12 +81,24 @@ const configFindings = ({ machine }: Facts): readonly Outcome[] =>
       return [
         isForbidden
           ? { subject, reason: 'permission denied: run this command as root' }
-          : { severity: 'critical', subject, cause: 'The configuration cannot be loaded', causeWithOutput: loaded.missing, remedy },
+          : {
+              severity: 'critical',
+              subject,
+              cause: 'The configuration cannot be loaded',
+              causeWithOutput: loaded.missing,
+              remedy,
+            },
       ];
     }
     return loaded.value.warnings
       .filter((warning) => !COVERED.test(warning))
-      .map((warning) => ({ severity: 'warning', subject, cause: 'The configuration causes a warning', causeWithOutput: warning.replace(/^WARNING: /, ''), remedy }));
+      .map((warning) => ({
+        severity: 'warning',
+        subject,
+        cause: 'The configuration causes a warning',
+        causeWithOutput: warning.replace(/^WARNING: /, ''),
+        remedy,
+      }));
   });
 
 function certificateFindings(agent: InstalledAgent, { nowMs }: Facts): readonly Outcome[] {

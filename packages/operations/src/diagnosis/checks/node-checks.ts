@@ -88,7 +88,9 @@ function downFindings(nodes: readonly NodeListStub[]): readonly Diagnosis<keyof 
       : { kind: 'stopped', severity: 'warning', cause };
   };
   return nodes.flatMap((node) =>
-    nodeConditions(node).filter(({ kind }) => kind === 'lost').map(({ cause }) => findingOf(node, problemOf(node, cause))),
+    nodeConditions(node)
+      .filter(({ kind }) => kind === 'lost')
+      .map(({ cause }) => findingOf(node, problemOf(node, cause))),
   );
 }
 
@@ -104,7 +106,9 @@ function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RES
     return [{ kind: 'pressure', severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}` }];
   if (Status === 'initializing') {
     const cause = nodeConditions(node).find(({ kind }) => kind === 'initializing')?.cause;
-    return [{ kind: Status, severity: cause === undefined ? 'info' : 'warning', cause: cause ?? 'It is still initializing' }];
+    return [
+      { kind: Status, severity: cause === undefined ? 'info' : 'warning', cause: cause ?? 'It is still initializing' },
+    ];
   }
   const offered = {
     CPU: (all?.Cpu.CpuShares ?? 0) - (reserved?.Cpu.CpuShares ?? 0),
@@ -126,7 +130,12 @@ const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<key
 const driverProblems = (node: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>
   nodeConditions(node)
     .filter(({ kind }) => kind === 'driver')
-    .map(({ cause, driver = '', output = '' }) => ({ kind: 'unhealthy', part: driver, severity: 'warning', ...quoting(cause, output) }));
+    .map(({ cause, driver = '', output = '' }) => ({
+      kind: 'unhealthy',
+      part: driver,
+      severity: 'warning',
+      ...quoting(cause, output),
+    }));
 
 export const NODE_CHECKS: readonly Check[] = [
   withRemedies('nodes.down', DOWN, ({ region }) => given(region.nodes, downFindings)),

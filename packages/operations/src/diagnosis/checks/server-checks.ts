@@ -161,7 +161,9 @@ const storageFindings = ({ region }: Facts): Outcomes<typeof STORAGE_REMEDIES> =
   eachServer(region, diagnosticsOf, ({ checks }, { subject }) =>
     checks
       .filter(({ name }) => name === 'storage')
-      .map((result) => (repeatsOutage(region, result) ? { reason: 'the region has no leader' } : storageFinding(subject, result))),
+      .map((result) =>
+        repeatsOutage(region, result) ? { reason: 'the region has no leader' } : storageFinding(subject, result),
+      ),
   );
 
 const BACKUP_REMEDIES = {

@@ -20,7 +20,9 @@ export const UNHEARD_CHECK: Check = withRemedies('nodes.unheard', REMEDIES, ({ r
     nodes.flatMap((node): readonly Diagnosis<keyof typeof REMEDIES>[] => {
       const unheard = nodeConditions(node).find(({ kind }) => kind === 'unheard');
       if (unheard === undefined && !(node.Status === 'ready' && unconnected.has(node.ID))) return [];
-      return [{ kind: 'silent', severity: 'warning', subject: nodeSubject(node), cause: unheard?.cause ?? UNCONNECTED }];
+      return [
+        { kind: 'silent', severity: 'warning', subject: nodeSubject(node), cause: unheard?.cause ?? UNCONNECTED },
+      ];
     }),
   );
 });

@@ -53,14 +53,16 @@ export const VOLUME_CHECK: Check = withRemedies('jobs.volumes', REMEDIES, ({ reg
       const kind = kindOf(volume, node, successor);
       const note = noteFor(kind, successor);
       const { subject, cause, causeWithOutput = cause, values } = describeJob(job);
-      return [{
-        kind,
-        severity: status === 'failing' ? 'critical' : 'warning',
-        subject,
-        cause: cause + note,
-        causeWithOutput: causeWithOutput + note,
-        values: { ...values, VOLUME_ID: shellWord(volume.ID), NODE_ID: shellWord(volume.NodeID || 'NODE_ID') },
-      }];
+      return [
+        {
+          kind,
+          severity: status === 'failing' ? 'critical' : 'warning',
+          subject,
+          cause: cause + note,
+          causeWithOutput: causeWithOutput + note,
+          values: { ...values, VOLUME_ID: shellWord(volume.ID), NODE_ID: shellWord(volume.NodeID || 'NODE_ID') },
+        },
+      ];
     }),
     ...given(region.seesAllJobs, () => [], OTHER_NAMESPACES),
   ]);

@@ -11,11 +11,21 @@ export interface ServerCondition {
 }
 
 /** Combines gossip with autopilot, which knows more, but needs a leader and forgets the servers that it has removed. */
-export function serverConditions(members: readonly AgentMember[], peers: readonly ServerHealth[]): readonly ServerCondition[] {
+export function serverConditions(
+  members: readonly AgentMember[],
+  peers: readonly ServerHealth[],
+): readonly ServerCondition[] {
   const failed = members.filter(({ Status }) => Status === 'failed').map(({ Name }) => Name);
   const unhealthy = peers.filter(({ Healthy, Name }) => !Healthy && !failed.includes(Name));
   return [
-    ...failed.map((name): ServerCondition => ({ kind: 'failed', name, cause: 'It has failed', peer: peers.find(({ Name }) => Name === name) })),
+    ...failed.map(
+      (name): ServerCondition => ({
+        kind: 'failed',
+        name,
+        cause: 'It has failed',
+        peer: peers.find(({ Name }) => Name === name),
+      }),
+    ),
     ...unhealthy.map(peerCondition),
   ];
 }

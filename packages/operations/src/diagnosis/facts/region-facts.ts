@@ -76,7 +76,10 @@ export async function collectRegionFacts(
 
   const reader = readerFor?.(client) ?? new RegionReader(client, deadline);
   const reading = { leader: reader.leader(), servers: reader.servers(connection.region), nodes: reader.nodes() };
-  const ask = async (subject: Subject, target: AgentTarget): Promise<AgentFacts> => ({ subject, ...(await reader.agent(target)) });
+  const ask = async (subject: Subject, target: AgentTarget): Promise<AgentFacts> => ({
+    subject,
+    ...(await reader.agent(target)),
+  });
   const askServer = ({ Name }: AgentMember): Promise<AgentFacts> => ask(serverSubject(Name), { server_id: Name });
   const askNode = (node: NodeListStub): Promise<AgentFacts> => ask(nodeSubject(node), { node_id: node.ID });
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));

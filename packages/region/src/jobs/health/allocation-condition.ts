@@ -21,7 +21,10 @@ const SETTLE_MS = 5 * 60_000;
 const START_MS = 15 * 60_000;
 
 const UP: Condition = { state: 'up', reason: '' };
-const LATE: Condition = { state: 'shaky', ...explain('unhealthy', 'An allocation runs, but was not healthy during its deployment') };
+const LATE: Condition = {
+  state: 'shaky',
+  ...explain('unhealthy', 'An allocation runs, but was not healthy during its deployment'),
+};
 
 /**
  * Since when each allocation is known to be up without any cause. Time cannot change that, and rows are immutable, so a
@@ -87,7 +90,11 @@ function quietCondition(allocation: Allocation, nowMs: number): Condition {
   const sinceMs = Math.max(createTimeMs, modifyTimeMs);
   return nowMs < sinceMs + START_MS
     ? { state: 'starting', reason: '', untilMs: sinceMs + START_MS }
-    : { state: 'down', ...explain('pending', `An allocation has been pending for over ${START_MS / 60_000} minutes`), sinceMs };
+    : {
+        state: 'down',
+        ...explain('pending', `An allocation has been pending for over ${START_MS / 60_000} minutes`),
+        sinceMs,
+      };
 }
 
 function rescheduleLoop(
@@ -125,7 +132,8 @@ function restartLoop(allocation: Allocation, nowMs: number): Condition | undefin
     const alone = { ...allocation, taskStates: { [task]: state }, deploymentStatus: undefined };
     const crash = allocationCause(alone, state.startedAtMs);
     const lead = loop.state === 'down' ? 'Keeps restarting' : 'Kept restarting, and runs again';
-    const explanation = crash === undefined ? explain('restarts', lead) : withPrefix(`${lead}: `, explainQuoting(crash));
+    const explanation =
+      crash === undefined ? explain('restarts', lead) : withPrefix(`${lead}: `, explainQuoting(crash));
     const condition = { ...loop, ...explanation, task };
     if (loop.state === 'down') return condition;
     recovered = condition;

@@ -59,10 +59,18 @@ const oneLine = (reason: string): string =>
   clipped(reason, MAX_REASON).replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]+/gu, ' ');
 
 /** Explains a problem with a reason that quotes no output. */
-export const explain = (kind: CauseKind, reason: string): Explanation => ({ reason, cause: { kind, summary: reason, output: '' } });
+export const explain = (kind: CauseKind, reason: string): Explanation => ({
+  reason,
+  cause: { kind, summary: reason, output: '' },
+});
 
 /** Explains a problem with a reason that quotes `output`. */
-export const explainQuoting = ({ reason, kind, summary, output }: HealthCause & Pick<Explanation, 'reason'>): Explanation => ({
+export const explainQuoting = ({
+  reason,
+  kind,
+  summary,
+  output,
+}: HealthCause & Pick<Explanation, 'reason'>): Explanation => ({
   reason,
   cause: { kind, summary, output: oneLine(output) },
 });
@@ -76,5 +84,9 @@ export const sanitized = (health: JobHealth): JobHealth => mapTexts(health, oneL
 
 function mapTexts<T extends Explanation>(explained: T, change: (text: string) => string): T {
   const { reason, cause } = explained;
-  return { ...explained, reason: change(reason), ...(cause && { cause: { ...cause, summary: change(cause.summary) } }) };
+  return {
+    ...explained,
+    reason: change(reason),
+    ...(cause && { cause: { ...cause, summary: change(cause.summary) } }),
+  };
 }

@@ -124,9 +124,9 @@ function verdict(
 ): JobHealth {
   const { job, nowMs } = facts;
   if (groups.length === 0) {
-const [summary, output] = ['The job has no groups', job.statusDescription];
-return { status: 'failing', ...explainQuoting({ kind: 'config', reason: output || summary, summary, output }) };
-}
+    const [summary, output] = ['The job has no groups', job.statusDescription];
+    return { status: 'failing', ...explainQuoting({ kind: 'config', reason: output || summary, summary, output }) };
+  }
   if (groups.every(({ group, tally }) => group.count === 0 && tally.live === 0)) {
     return { status: 'stopped', reason: 'All groups have a count of 0' };
   }
@@ -159,7 +159,9 @@ function rollout(deployment: Deployment, groups: readonly GroupFacts[]): JobHeal
   const wanted = sum(states, (state) => (isCanarying(state) ? state.desiredCanaries : state.desiredTotal));
   const progress = `Deploying version ${jobVersion}: ${Math.min(healthy, wanted)} of ${wanted} healthy`;
   const [late] = groups.flatMap(({ tally }) => tally.examples.starting ?? []);
-  return late === undefined ? { ...base, reason: progress } : { ...withPrefix(`${progress}. `, described(late)), ...base };
+  return late === undefined
+    ? { ...base, reason: progress }
+    : { ...withPrefix(`${progress}. `, described(late)), ...base };
 }
 
 function waitingFor({ id: evaluationId, createTimeMs: sinceMs }: Evaluation, nowMs: number): JobHealth {
@@ -194,7 +196,12 @@ function failedRelease(
   const culprit = releaseFailure(groups, deploymentId);
   const explanation =
     culprit === undefined
-      ? explainQuoting({ kind: 'deployment', reason: `${summary}: ${statusDescription}`, summary, output: statusDescription })
+      ? explainQuoting({
+          kind: 'deployment',
+          reason: `${summary}: ${statusDescription}`,
+          summary,
+          output: statusDescription,
+        })
       : withPrefix(`${summary}. `, culprit);
   return { ...explanation, status, deploymentId, sinceMs };
 }
@@ -204,8 +211,10 @@ function steadyState({ job, missingNodes }: JobFacts, groups: readonly GroupFact
   if (isOnEveryNode(job) && groups.every(isEmpty)) {
     const reason = missingNodes();
     if (reason !== undefined) return { status: 'blocked', ...explain('placement', reason) };
-    if (job.type === 'system') return { status: 'blocked', ...explain('placement', 'No node runs it; "job plan" shows why') };
-    if (job.status === 'dead') return { status: 'blocked', ...explain('placement', 'No node has run it; "job eval" tries again') };
+    if (job.type === 'system')
+      return { status: 'blocked', ...explain('placement', 'No node runs it; "job plan" shows why') };
+    if (job.status === 'dead')
+      return { status: 'blocked', ...explain('placement', 'No node has run it; "job eval" tries again') };
   }
   if (isBatch(job) && job.status === 'dead') return { status: 'complete', reason: 'All work has finished' };
   // Finished work of an earlier version is not always repeated, so batch jobs may have fewer allocations.

@@ -75,7 +75,11 @@ function refusedLaunch(reader: StateReader, job: Job, last: JobRow | undefined):
     const isNews = createIndex > Math.max(job.jobModifyIndex, last?.createIndex ?? 0);
     if (isNews && triggeredBy === 'periodic-job' && status === 'failed') {
       const cause = { kind: 'launch', summary: 'Last launch was refused', output: statusDescription } as const;
-      return sanitized({ status: 'blocked', ...explainQuoting({ ...cause, reason: `Last ${statusDescription}` }), evaluationId: id });
+      return sanitized({
+        status: 'blocked',
+        ...explainQuoting({ ...cause, reason: `Last ${statusDescription}` }),
+        evaluationId: id,
+      });
     }
   }
   return undefined;
