@@ -47,6 +47,16 @@ const UNCHECKED: Certificate = { validity: { missing: 'it was not asked yet' }, 
 
 const jobKey = (namespace: string, id: string): string => `${namespace}/${id}`;
 
+/** Converts the health of a run into the health that the servers report for its periodic job. */
+const asHealthOfParent = (run: HealthRow): HealthRow => ({
+  ...run,
+  ID: run.ParentID,
+  ParentID: '',
+  ChildID: run.ID,
+  Periodic: true,
+  Cause: run.Cause && { ...run.Cause, Summary: `Last run: ${run.Cause.Summary}` },
+});
+
 /** Reads the region for one poll. It caches the facts that are expensive to read and rarely change. */
 export class PollingReader extends RegionReader {
   /** `jobs` and `apps` set these fields, whose data the doctor's facts do not include. */
@@ -134,7 +144,7 @@ export class PollingReader extends RegionReader {
       .filter(({ ParentID }) => ParentID === '')
       .map((job) => {
         const run = job.Periodic ? byParent.get(jobKey(job.Namespace, job.ID)) : undefined;
-        return run === undefined ? job : { ...run, ID: job.ID, ParentID: '', ChildID: run.ID, Periodic: true };
+        return run === undefined ? job : asHealthOfParent(run);
       });
   }
 
