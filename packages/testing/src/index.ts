@@ -18,6 +18,7 @@ export { programOnPath } from './program-on-path.js';
 export { skipUnless } from './skip-unless.js';
 export { createTempDirectory, removeDirectory } from './temp-directory.js';
 export { writeFiles } from './write-files.js';
+export { importWithMocks } from './import-with-mocks.js';
 export { MockServer } from './mock-server.js';
 export type { MockServerOptions } from './mock-server.js';
 export { groupSpec, jobSpec, taskSpec } from './job-spec.js';

@@ -1,7 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Script } from '../testing/scripted-agent.js';
 import { agentFacts, importWithoutDownloads, startScriptedMachines, type Facts } from '../testing/scripted-machines.js';
-import * as original from './machine-add.js';
+import type * as original from './machine-add.js';
 
 const { machineAdd } = await importWithoutDownloads<typeof original>('machine-add');
 const SERVER = { Name: 'alder.global', Addr: '192.0.2.1', Status: 'alive', Tags: { region: 'global' } };

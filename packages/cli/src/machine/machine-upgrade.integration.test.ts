@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import { BUILD } from '@steppe/agent-core';
 import type { Script } from '../testing/scripted-agent.js';
 import { agentFacts, importWithoutDownloads, startScriptedMachines, type Facts } from '../testing/scripted-machines.js';
-import * as original from './machine-upgrade.js';
+import type * as original from './machine-upgrade.js';
 
 const { machineUpgrade } = await importWithoutDownloads<typeof original>('machine-upgrade');
 const MACHINES = {

@@ -1,8 +1,8 @@
 import { jest } from '@jest/globals';
 import { BUILD } from '@steppe/agent-core';
 import { createCa } from '@steppe/certificates';
+import { importWithMocks, writeFiles } from '@steppe/testing';
 import { errorMessage } from '@steppe/values';
-import { writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
 import * as ownRelease from '../machine/own-release.js';
 import { RemoteShell } from '../machine/remote-shell.js';
@@ -35,23 +35,16 @@ export const agentFacts = (role: 'server' | 'client', name: string, address: str
   ca: CA,
 });
 
-/**
- * Loads a copy of a command's module that downloads nothing, and needs no bundle to send to machines.
- * @param name - of a file in `machine`, whose original must have been imported, so that its other imports keep the real module
- */
-export async function importWithoutDownloads<Module>(name: string): Promise<Module> {
-  jest.unstable_mockModule('../machine/own-release.js', () => ({
-    ...ownRelease,
-    packSteppe: async () => ({ digest: 'sha256:0123456789abcdef' }),
-    chooseNode: async () => '24.0.0',
-    fetchParts: async () => [],
-  }));
-  try {
-    return (await import(`../machine/${name}.js?without-downloads`)) as Module;
-  } finally {
-    jest.unstable_unmockModule('../machine/own-release.js');
-  }
-}
+/** Loads a copy of a module in `machine` that downloads nothing, and needs no bundle to send to machines. */
+export const importWithoutDownloads = <Module>(name: string): Promise<Module> =>
+  importWithMocks(jest, new URL(`../machine/${name}.ts`, import.meta.url), {
+    '../machine/own-release.js': {
+      ...ownRelease,
+      packSteppe: async () => ({ digest: 'sha256:0123456789abcdef' }),
+      chooseNode: async () => '24.0.0',
+      fetchParts: async () => [],
+    },
+  });
 
 /** Starts a scripted region, and lets every login reach a machine that only reports facts and records changes. */
 export async function startScriptedMachines(

@@ -1,0 +1,143 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { UnexpectedResponse, type ApiClient } from '@steppe/api';
+import { backupRecordId, backupRecordOf, updateBackupRecord, type BackupRecord } from '@steppe/apps/internal';
+import { SystemClock } from '@steppe/runtime';
+import { importWithMocks } from '@steppe/testing';
+import { REGION_RECORD } from '../backup-records.js';
+import { backupsJob, DEFAULT_SETTINGS } from '../backups-job.js';
+import { BACKUPS_JOB } from '../stored-secrets.js';
+import type * as original from './backup-run.js';
+import type { RunDeps } from './run-deps.js';
+
+// This copy of the run takes the results of its steps from the scene.
+const STEPS = {
+  './back-up-region.js': { backUpRegion: ({ scene }: SceneDeps) => scene.backUpRegion() },
+  './prepare-apps.js': { prepareApps: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf) },
+  './back-up-apps.js': {
+    backUpApps: async (_: unknown, { scene, record }: SceneDeps) => {
+      for (const [name, result] of Object.entries(scene.apps)) await record(appOf(name), result);
+    },
+  },
+};
+const { BackupRun } = await importWithMocks<typeof original>(jest, new URL('backup-run.ts', import.meta.url), STEPS);
+
+interface Scene {
+  readonly backUpRegion: () => Promise<object>;
+  readonly apps: Readonly<Record<string, BackupRecord>>;
+  readonly previous?: BackupRecord;
+  readonly isDisabled?: boolean;
+  readonly failing?: 'open' | 'retain' | 'record of app';
+  /** An earlier run stays active for this many polls. */
+  readonly earlierPolls?: number;
+  readonly locks?: readonly object[];
+}
+
+interface SceneDeps {
+  readonly scene: Scene;
+  readonly record: (app: object, result: BackupRecord) => Promise<void>;
+}
+
+type Job = { readonly ID?: string; readonly Meta?: Record<string, string> };
+
+const appOf = (app: string): object => ({ namespace: 'default', app });
+const COMPLETE = { createdMs: 1_000, missingUploads: [] };
+const NOT_FOUND = new UnexpectedResponse({ status: 404, header: () => null }, 'job not found');
+
+async function runBackup(changes: Partial<Scene> = {}) {
+  const scene: Scene = { backUpRegion: async () => COMPLETE, apps: {}, ...changes };
+  const events: string[] = [];
+  const jobs = new Map<string, Job>([['shop', {}]]);
+  const settings = { ...DEFAULT_SETTINGS, keepDaily: 9, nodeId: 'node' };
+  if (scene.isDisabled !== true) jobs.set(BACKUPS_JOB.id, backupsJob(settings, { source: '', module: '' }) as Job);
+  let polls = scene.earlierPolls ?? 0;
+  const listJobs = (): readonly object[] => {
+    const runs = (polls -= 1) >= 0 ? ['this', 'earlier'] : ['this'];
+    if (runs.length > 1) events.push('wait');
+    const children = runs.map((ID, index) => ({ ID, ParentID: BACKUPS_JOB.id, CreateIndex: 9 - index }));
+    return [...jobs.values(), ...children].map((job) => ({ ID: '', Namespace: BACKUPS_JOB.namespace, ...job }));
+  };
+  const client = {
+    get: async (path: string, { id }: { id: string }) =>
+      path === '/v1/jobs' ? listJobs() : (jobs.get(id) ?? Promise.reject(NOT_FOUND)),
+    put: async (_path: string, _query: object, { Job: job }: { Job: Required<Job> }) => {
+      if (scene.failing === 'record of app' && job.ID === backupRecordId('shop')) throw new Error('refused');
+      jobs.set(job.ID, { Type: 'batch', ...job } as Job);
+    },
+  } as unknown as ApiClient;
+  if (scene.previous !== undefined) await updateBackupRecord(client, REGION_RECORD, scene.previous);
+  const locks = scene.locks ?? [];
+  const restic = {
+    run: async ([, verb]: readonly string[]) =>
+      verb === 'list' ? [...locks.keys()].join('\n') : JSON.stringify(locks[0]),
+    retain: async (policy: readonly string[]) => {
+      if (scene.failing === 'retain') throw new Error('no room');
+      events.push(`retain ${policy[1]}`);
+    },
+  };
+  const isSuccess = await new BackupRun({
+    scene,
+    local: () => client,
+    open: async () => (scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic),
+    jobId: 'this',
+    log: () => undefined,
+    signal: new AbortController().signal,
+  } as unknown as RunDeps).run();
+  const recordOf = (name: string) => backupRecordOf(jobs.get(backupRecordId(name)));
+  return { isSuccess, events, region: recordOf(REGION_RECORD), recordOf };
+}
+
+beforeEach(() => {
+  jest.spyOn(SystemClock.prototype, 'setTimer').mockImplementation((_, callback) => {
+    const immediate = setImmediate(callback);
+    return { cancel: () => clearImmediate(immediate) };
+  });
+});
+afterEach(() => void jest.restoreAllMocks());
+
+test('a complete run applies the retention of the settings, and clears the earlier failure', async () => {
+  const previous = { dueMs: 1, failure: 'old', lockedSinceMs: 1, lockedBy: 'old' };
+  const { isSuccess, events, region, recordOf } = await runBackup({ previous, apps: { shop: { goodMs: 2_000 } } });
+  expect([isSuccess, events]).toEqual([true, ['retain --keep-daily=9']]);
+  expect(region).toEqual({ goodMs: 1_000, dueMs: expect.any(Number), isShared: false });
+  expect(recordOf('shop')).toEqual({ goodMs: 2_000, dueMs: region?.dueMs });
+});
+
+test.each<[string, Partial<Scene>, number]>([
+  ['The repository cannot be used', { failing: 'open' }, 5],
+  ['The region was not backed up', { backUpRegion: () => Promise.reject(new Error('no leader')) }, 5],
+  ['No server has the upload', { backUpRegion: async () => ({ ...COMPLETE, missingUploads: [{}] }) }, 1_000],
+  ['Old backups were not deleted', { failing: 'retain' }, 1_000],
+  ['has locked the repository', { locks: [{ time: '2999-01-01', exclusive: false, hostname: 'other' }] }, 1_000],
+])('after "%s", the run fails, deletes nothing, and remembers its locks', async (text, scene, goodMs) => {
+  const previous = { goodMs: 5, lockedSinceMs: 7, lockedBy: 'old' };
+  const { isSuccess, events, region } = await runBackup({ ...scene, previous });
+  expect([isSuccess, events]).toEqual([false, []]);
+  expect(region).toMatchObject({ ...previous, goodMs, failure: expect.stringContaining(text) });
+});
+
+test('a run waits for an earlier one, whose unfinished snapshots its retention would delete', async () => {
+  expect((await runBackup({ earlierPolls: 2 })).events).toEqual(['wait', 'wait', 'retain --keep-daily=9']);
+});
+
+test('nothing is deleted once backups have been turned off', async () => {
+  expect(await runBackup({ isDisabled: true })).toMatchObject({ isSuccess: true, events: [] });
+});
+
+test('the failure of one app fails the run, even before a success, but is no failure of the region', async () => {
+  const apps = { shop: { failure: 'Its command has failed.' }, [BACKUPS_JOB.id]: {} };
+  const { isSuccess, region, recordOf } = await runBackup({ apps });
+  expect([isSuccess, region?.failure, recordOf('shop')?.failure]).toEqual([false, undefined, apps.shop.failure]);
+});
+
+test('a team does not see the text of a failure outside its app', async () => {
+  const { region, recordOf } = await runBackup({ apps: { shop: { failure: 'no bucket', isShared: true } } });
+  expect(region?.failure).toContain('default/shop was not backed up: no bucket');
+  expect(recordOf('shop')?.failure).toBe('Its backup has failed, for a cause outside the app');
+});
+
+test('an app that was destroyed gets no record, and a record that is refused fails the run', async () => {
+  const destroyed = await runBackup({ apps: { gone: { failure: 'It does not exist.' } } });
+  expect([destroyed.isSuccess, destroyed.recordOf('gone')]).toEqual([true, undefined]);
+  const refused = await runBackup({ apps: { shop: {} }, failing: 'record of app' });
+  expect(refused).toMatchObject({ isSuccess: false, region: { failure: expect.stringContaining('not recorded') } });
+});
