@@ -20,17 +20,19 @@ const PROGRAM_NAME = /\bprogramFile\b/;
 function parseModule(file, text) {
   const { staticImports, staticExports } = parseSync(file, text).module;
   const nameOf = ({ kind, name }) => (kind === 'Name' ? name : kind === 'Default' ? 'default' : EVERY_NAME);
-  const imports = staticImports.flatMap(({ moduleRequest: { value: specifier }, entries }) =>
-    entries.length === 0
+  const imports = staticImports.flatMap(({ moduleRequest: { value: specifier }, entries }) => {
+    const used = entries.map(({ importName, isType }) => ({ specifier, name: nameOf(importName), isType }));
+    // The type of a whole module describes one that is loaded in another way, as with `importWithMocks`.
+    return used.length === 0
       ? [{ specifier, name: EVERY_NAME }]
-      : entries.filter(({ isType }) => !isType).map(({ importName }) => ({ specifier, name: nameOf(importName) })),
-  );
+      : used.filter(({ name, isType }) => !isType || name === EVERY_NAME);
+  });
   for (const [, specifier] of text.matchAll(LAZY_IMPORT)) imports.push({ specifier, name: EVERY_NAME });
   const reExports = new Map();
   const stars = [];
   for (const { moduleRequest, importName, exportName, isType } of staticExports.flatMap(({ entries }) => entries)) {
     if (moduleRequest === null || isType) continue;
-    if (exportName.kind === 'None') stars.push(moduleRequest.value);
+    if (nameOf(exportName) === EVERY_NAME) stars.push(moduleRequest.value);
     else reExports.set(nameOf(exportName), { specifier: moduleRequest.value, name: nameOf(importName) });
   }
   return { imports, reExports, stars };

@@ -70,6 +70,6 @@ const outcomes = await Promise.allSettled(directories.map((directory) => prebund
 for (const { status, reason } of outcomes) {
   if (status === 'fulfilled') continue;
   // esbuild has already printed its own errors.
-  if (reason.errors === undefined) console.error(reason);
+  if (reason.errors === undefined) process.stderr.write(`${reason.stack}\n`);
   process.exitCode = 1;
 }

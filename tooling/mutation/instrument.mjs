@@ -24,7 +24,7 @@ export async function instrument(sources) {
       .find(({ name }) => name === fileName)
       .content.split('\n')
       .slice(start.line, end.line + 1);
-    const original = lines.with(-1, lines.at(-1).slice(0, end.column)).join('\n').slice(start.column);
+    const original = [...lines.slice(0, -1), lines.at(-1).slice(0, end.column)].join('\n').slice(start.column);
     return { id, file: fileName, line: start.line + 1, original, replacement };
   };
   return {

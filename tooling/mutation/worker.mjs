@@ -8,7 +8,9 @@ const jestWorker = require(join(require.resolve('jest-runner'), '../testWorker.j
 const knownProjects = new Set();
 
 process.on('disconnect', () => process.kill(-process.pid, 'SIGKILL'));
-process.on('message', async ({ path, config, serializableModuleMap, globalConfig, activeMutant, hitLimit, waitMs }) => {
+process.on('message', (trial) => void runTrial(trial));
+
+async function runTrial({ path, config, serializableModuleMap, globalConfig, activeMutant, hitLimit, waitMs }) {
   if (!knownProjects.has(config.id))
     await jestWorker.setup({ serializableResolvers: [{ config, serializableModuleMap }] });
   knownProjects.add(config.id);
@@ -21,4 +23,4 @@ process.on('message', async ({ path, config, serializableModuleMap, globalConfig
   );
   const hits = coverage.perTest.file ?? {};
   process.send({ failure, hits, staticHits: coverage.static, heapBytes: process.memoryUsage().heapUsed });
-});
+}

@@ -32,10 +32,12 @@ const FILES: Readonly<Record<string, string>> = {
   'packages/bank/src/add.system.test.ts': `import { add } from '@steppe/math/internal';`,
   'packages/bank/src/lazy.test.ts': `await import('./debit.js');`,
   'packages/bank/src/types.test.ts': `import type { Sum } from '../../math/src/add.js';`,
+  'packages/bank/src/mocked.test.ts': `import type * as original from './debit.js';`,
   'test/package.json': manifest('test'),
   'test/src/docs/links.test.ts': '',
   'test/src/program.integration.test.ts': `start('apps/server/dist/bundle/main.mjs');`,
 };
+const USERS_OF_DEBIT = ['packages/bank/src/lazy.test.ts', 'packages/bank/src/mocked.test.ts'];
 const graph = new ImportGraph(writeFiles(createTempDirectory(), FILES));
 const select = (path: string, oldText = FILES[path]): Paths => selectAffectedTests(graph, [path], () => oldText);
 
@@ -47,7 +49,7 @@ test('a module selects the fast tests that import its values, the nearest first,
 });
 
 test('renamed exports, private specifiers and lazy imports are followed', () => {
-  expect(select('packages/math/src/sub.ts')).toEqual(['packages/bank/src/lazy.test.ts']);
+  expect(select('packages/math/src/sub.ts')).toEqual(USERS_OF_DEBIT);
 });
 
 test('code in a bundled app selects the tests that start it', () => {
@@ -61,8 +63,8 @@ test('an edit of a barrel selects the users of the names that it has redirected'
 });
 
 test('other files select their readers', () => {
-  expect(select('packages/math/src/table.txt')).toEqual(['packages/bank/src/lazy.test.ts']);
+  expect(select('packages/math/src/table.txt')).toEqual(USERS_OF_DEBIT);
   expect(select('packages/math/NOTES.md')).toEqual(['test/src/docs/links.test.ts']);
-  expect(select('packages/bank/package.json')).toHaveLength(3);
-  expect(select('pnpm-lock.yaml')).toHaveLength(6);
+  expect(select('packages/bank/package.json')).toHaveLength(4);
+  expect(select('pnpm-lock.yaml')).toHaveLength(7);
 });

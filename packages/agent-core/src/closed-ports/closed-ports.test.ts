@@ -14,7 +14,7 @@ afterEach(async () => {
 function createMachine() {
   const [defaults, dataDir, clock] = [defaultAgentConfig(), createTempDirectory(), new SimClock()];
   const tables = new Map<string, readonly string[]>();
-  const nft = { isBroken: false };
+  const nft = { isBroken: false, closed: {} };
   cleanups.push(() => removeDirectory(dataDir));
   const startAgent = async (settings: Partial<AgentConfig> = {}) => {
     const logger = new RecordingLogger();
@@ -23,8 +23,9 @@ function createMachine() {
       clock,
       logger,
       filterOf: (table) => ({
-        apply: async ({ admitted }) => {
+        apply: async ({ admitted, ...closed }) => {
           if (nft.isBroken) throw new Error('Operation not permitted');
+          nft.closed = closed;
           tables.set(table, [...admitted]);
         },
         stop: async () => undefined,
@@ -79,4 +80,61 @@ test('a server without TLS stays open, because no machine could ask it for admis
   const { defaults, tables, startAgent } = createMachine();
   const { faults } = await startAgent({ server: { ...defaults.server, enabled: true } });
   expect([tables.size, faults()]).toEqual([0, [expect.stringContaining('tls.http')]]);
+});
+
+test('a client closes its API, and a server all its other ports', async () => {
+  const { defaults, nft, startAgent } = createMachine();
+  await startAgent();
+  expect(nft.closed).toEqual({ tcp: [4646], udp: [] });
+  const tls = { ...defaults.tls, http: true, rpc: true };
+  const server = { ...defaults.server, enabled: true };
+  await startAgent({ tls, server });
+  expect(nft.closed).toEqual({ tcp: [4647, 4648, server.state.etcd.peerPort], udp: [4648] });
+  const etcd = { ...server.state.etcd, addresses: ['https://203.0.113.5:2379'] };
+  await startAgent({ tls, server: { ...server, state: { ...server.state, etcd } } });
+  expect(nft.closed).toEqual({ tcp: [4647, 4648], udp: [4648] });
+});
+
+test.each([
+  ['tls.http and tls.rpc', true, { http: true, rpc: false }, {}],
+  ['tls.http and tls.rpc', true, { http: false, rpc: true }, {}],
+  ['fixed ports', true, { http: true, rpc: true }, { serf: 0 }],
+  ['fixed ports', false, {}, { http: 0 }],
+])('an agent that needs %s stays open, and says so (server: %s, %j, %j)', async (text, enabled, tls, ports) => {
+  const { defaults, tables, startAgent } = createMachine();
+  const { faults } = await startAgent({
+    server: { ...defaults.server, enabled },
+    tls: { ...defaults.tls, ...tls },
+    ports: { ...defaults.ports, ...ports },
+  });
+  expect([tables.size, faults()]).toEqual([0, [expect.stringContaining(text)]]);
+});
+
+test('the ports stay closed while the agent is stopped, unless no later agent could open them', async () => {
+  for (const [settings, count] of [
+    [{}, 1],
+    [{ dataDir: '' }, 0],
+  ] as const) {
+    const { tables, startAgent } = createMachine();
+    await (await startAgent(settings)).ports.stop();
+    expect(tables.size).toBe(count);
+  }
+});
+
+test('a guest keeps its admission for the whole time, and a node loses its own with its place in the region', async () => {
+  const { clock, tables, startAgent } = createMachine();
+  const { ports } = await startAgent();
+  await ports.setRegion([NODE]);
+  await ports.admit(GUEST);
+  await clock.advance(580_000);
+  await ports.setRegion([]);
+  expect([[...tables.values()], ports.isOutsider(GUEST), ports.isOutsider(NODE)]).toEqual([[[GUEST]], false, true]);
+});
+
+test('an agent whose rules fail later no longer reports its ports as closed', async () => {
+  const { nft, startAgent } = createMachine();
+  const { ports } = await startAgent();
+  nft.isBroken = true;
+  await ports.setRegion([NODE]);
+  expect(ports.isInForce).toBe(false);
 });

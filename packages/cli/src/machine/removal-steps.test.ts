@@ -21,7 +21,7 @@ function planRemoval(target: object, { isDraining = false, isInterrupted = false
     },
   } as CliIo;
   const machine = { facts: { server: {}, current: 'v1' }, shell: { run: record } } as unknown as Machine;
-  jest.spyOn(DrainMonitor.prototype, 'run').mockResolvedValue(undefined as never);
+  jest.spyOn(DrainMonitor.prototype, 'run').mockResolvedValue(undefined);
   const steps = removalSteps({
     target: { name: 'a', ...target } as RegionMachine,
     machine: isReached ? machine : undefined,

@@ -43,7 +43,7 @@ class FakeRepository {
   }
 
   async #run(args: readonly string[], input: Chunks | undefined): Promise<string> {
-    const [command] = args.filter((arg) => !arg.startsWith('-'));
+    const command = args.find((arg) => !arg.startsWith('-'));
     if (command === 'list') return [...this.ids, ...this.unreadable(), ''].join('\n');
     if (command === 'snapshots') return JSON.stringify(this.snapshots.toReversed());
     if (command === 'backup') await this.#backUp(args, input);
@@ -131,6 +131,12 @@ test('a snapshot that is deleted during a listing does not count as unreadable',
   const vanishing = ['gone'];
   repository.unreadable = () => vanishing.splice(0);
   expect((await repository.open('eu').list()).unreadable).toEqual([]);
+});
+
+test('a repository without incomplete files is never asked to forget nothing', async () => {
+  const restic = new FakeRepository().open('eu');
+  await restic.retain(POLICY);
+  expect(jest.spyOn(Restic.prototype, 'run')).not.toHaveBeenCalledWith(['forget']);
 });
 
 test('the policy keeps the last day, and each count of the settings', () => {

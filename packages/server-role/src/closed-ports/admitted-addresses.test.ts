@@ -18,7 +18,7 @@ async function startServer({ isEnabled = true, isLoaded = true } = {}) {
     seeds: [SEED],
     ports: { isEnabled, region: new Set([STORED]), setRegion: async (all) => void (region.admitted = [...all]) },
     addresses: { list: () => region.nodes, onDidChange } as never,
-    membership: { members: () => [{ address: PEER, status: region.status, tags: {} } as Member], onDidChange } as never,
+    membership: { members: () => [{ address: PEER, status: region.status, tags: {} } as Member], onDidChange },
     state,
     clock,
   });

@@ -29,5 +29,6 @@ test.each([
   });
   await service.start();
   await clock.advance(1);
-  await eventually(() => expect(asked).toEqual([...expected, '203.0.113.9 undefined'])).finally(() => service.stop());
+  await eventually(() => expect(asked).toEqual([...expected, '203.0.113.9 undefined']));
+  await service.stop();
 });

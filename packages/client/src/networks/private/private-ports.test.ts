@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import type { FilteredPorts } from './filter-table.js';
 import { privatePortsHook } from './private-ports-hook.js';
 import { PrivatePorts } from './private-ports.js';
+import { readPrivateRecord } from './private-record.js';
 
 const FRESH = { isRestored: false, signal: new AbortController().signal };
 const INGRESS = { namespace: INGRESS_JOB.namespace, jobId: INGRESS_JOB.id };
@@ -54,10 +55,13 @@ interface Scene {
 }
 
 async function startNode({ servers = ['present'], others = [], hosts = [], ssh = [], file }: Scene = {}) {
-  const node = { table: undefined as FilteredPorts | undefined, live: [OWN, ...others] };
+  const node = { table: undefined as FilteredPorts | undefined, live: [OWN, ...others], isNftBroken: false };
   const ports = new PrivatePorts({
     filter: {
-      apply: async (table) => void (node.table = table),
+      apply: async (table) => {
+        if (node.isNftBroken) throw new Error('nft has failed');
+        node.table = table;
+      },
       remove: async () => (node.table = undefined),
       stop: async () => undefined,
       sshPorts: async () => new Set(ssh),
@@ -146,3 +150,79 @@ test('a port is closed in the networks of its group and its containers', async (
     { address: '10.88.0.2', port: 5432 },
   ]);
 });
+
+test('a claim fails while the rules cannot be written, and the next one writes them', async () => {
+  const node = await startNode();
+  node.isNftBroken = true;
+  await expect(node.ports.claim(OWN, FRESH)).rejects.toThrow('nft has failed');
+  node.isNftBroken = false;
+  await node.ports.claim(OWN, FRESH);
+  expect(node.table?.tcp).toEqual([443]);
+});
+
+test('a port that two allocations share stays closed until both have ended', async () => {
+  const hosts: string[] = [];
+  const second = allocation('second', '10.0.0.1', 'a');
+  const node = await startNode({ hosts, others: [second] });
+  await node.ports.claim(OWN, FRESH);
+  hosts.push('::');
+  await node.ports.claim(second, FRESH);
+  await node.ports.release('own');
+  expect(node.table).toMatchObject({ tcp: [443], admitted: ['10.0.0.9'] });
+  await node.ports.release('second');
+  expect(node.table).toBeUndefined();
+});
+
+test('a program beside a private port keeps others from claiming the port on its address', async () => {
+  const second = allocation('second', '10.0.0.2', 'a');
+  const node = await startNode({ hosts: ['10.0.0.2'], others: [second] });
+  await node.ports.claim(OWN, FRESH);
+  await expect(node.ports.claim(second, FRESH)).rejects.toThrow('another program');
+});
+
+test('a restarted agent closes the ports of running allocations again, and forgets those of ended ones', async () => {
+  const file = join(createTempDirectory(), 'record.json');
+  const first = await startNode({ file });
+  await first.ports.claim(OWN, FRESH);
+  await first.ports.stop();
+  expect(first.table?.tcp).toEqual([443]);
+
+  const second = await startNode({ file, servers: ['down'] });
+  second.ports.prune();
+  await second.ports.stop();
+  expect(second.table?.tcp).toEqual([443]);
+
+  const third = await startNode({ file, servers: ['down'] });
+  Object.assign(third, { live: [], table: second.table });
+  third.ports.prune();
+  await third.ports.stop();
+  expect([third.table, (await readPrivateRecord(file)).claims]).toEqual([undefined, {}]);
+});
+
+test('a port stays open while the addresses of the region are unknown, because the ingress must reach it', async () => {
+  const node = await startNode({ servers: ['down'], hosts: ['::'] });
+  await node.ports.claim(OWN, { ...FRESH, isRestored: true });
+  expect(node.table).toBeUndefined();
+});
+
+test.each([
+  ['true', [443], 0],
+  ['nft is not installed', undefined, 1],
+])(
+  'on a node that reports "%s", the ports %j are closed until the end, with %d events',
+  async (attribute, tcp, count) => {
+    const node = await startNode();
+    const events: object[] = [];
+    const task = {
+      running: () => undefined,
+      state: () => ({ events: [] }),
+      note: (event: object) => events.push(event),
+    };
+    const current = () => ({ ...OWN, node: { attributes: { 'nomad.private_ports': attribute } } });
+    const hook = privatePortsHook({ id: 'own', isRestored: false, current, tasks: () => [task] } as never, node.ports);
+    await hook?.setUp?.(FRESH);
+    expect([node.table?.tcp, events.length]).toEqual([tcp, count]);
+    await hook?.tearDown?.();
+    expect(node.table).toBeUndefined();
+  },
+);
