@@ -6,6 +6,8 @@ export interface ResourceKind<T = never> {
   readonly state: string;
   /** The depth of its stack, including the frames of Node.js. */
   readonly frames: number;
+  /** At most one in this many resources is sampled. Default: 1. */
+  readonly minStride?: number;
   /** Whether it may first look up a host name, so that one which is not open may still open. */
   readonly opensLate?: boolean;
   isOpen(resource: T): boolean;
@@ -68,7 +70,10 @@ export class ResourceSampler {
     const [weight, nowMs] = [group.stride, performance.now()];
     group.recent = 1 + group.recent * 0.5 ** ((nowMs - group.sampledAtMs) / HALF_LIFE_MS);
     group.sampledAtMs = nowMs;
-    group.stride = Math.min(MAX_STRIDE, 1 + Math.max(0, Math.floor((group.recent - FULL_SAMPLES) / 4)));
+    group.stride = Math.min(
+      MAX_STRIDE,
+      (kind.minStride ?? 1) + Math.max(0, Math.floor((group.recent - FULL_SAMPLES) / 4)),
+    );
     group.countdown = group.stride;
     this.#dropClosed();
     if (this.#samples.size >= MAX_SAMPLES) return;

@@ -1,3 +1,4 @@
+import { isSettingBeat } from '@steppe/runtime/internal';
 import { asyncWrapProviders } from 'node:async_hooks';
 import type { Socket as UdpSocket } from 'node:dgram';
 import type { Server, Socket } from 'node:net';
@@ -9,6 +10,11 @@ const holder = globalThis as { readonly [SAMPLER]?: ResourceSampler };
 
 /** Timers are grouped by their duration, modulo this prime. */
 const TIMER_GROUPS = 61;
+/**
+ * Reading a stack takes an idle process about 0.1 ms, and most of its timers are short timeouts. Those can only leak if they
+ * repeat themselves, so a small sample finds them. The stride is a prime, so that alternating callers are sampled alike.
+ */
+const SHORT_TIMEOUTS = { maxMs: 10_000, group: -4, minStride: 31 };
 const SOCKET_FRAMES = 24;
 
 /** The fields of Node.js's timers that are read here. If they change, timers are listed without their origin. */
@@ -49,11 +55,14 @@ export function trackOrigins(): void {
  */
 function sampleTimers(sampler: ResourceSampler): void {
   const [timeout, interval] = [timerKind('timeout'), timerKind('interval')];
+  const shortTimeout = { ...timeout, minStride: SHORT_TIMEOUTS.minStride };
   function set(this: Timer, value: unknown): void {
     Reflect.defineProperty(this, '_repeat', { value, writable: true, enumerable: true, configurable: true });
+    if (isSettingBeat()) return;
     const group = Math.trunc(this._idleTimeout) % TIMER_GROUPS;
-    if (value === null) sampler.note(group, timeout, this, set);
-    else sampler.note(group + TIMER_GROUPS, interval, this, set);
+    if (value !== null) sampler.note(group + TIMER_GROUPS, interval, this, set);
+    else if (this._idleTimeout > SHORT_TIMEOUTS.maxMs) sampler.note(group, timeout, this, set);
+    else sampler.note(SHORT_TIMEOUTS.group, shortTimeout, this, set);
   }
   const probe = setTimeout(() => undefined);
   clearTimeout(probe);

@@ -1,5 +1,5 @@
 import { SystemClock, type Logger, type Phase, type Startable, type Timer } from '@steppe/runtime';
-import { explainStalls, untilBeatMs, type RecentStall } from '@steppe/runtime/internal';
+import { explainStalls, setBeat, untilBeatMs, type RecentStall } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { performance } from 'node:perf_hooks';
 import { threadId, Worker } from 'node:worker_threads';
@@ -157,7 +157,7 @@ export class StallWatch implements Startable, Contentions {
     // Work between the last beat and a stall counts as a part of that stall, so a busy thread beats more often.
     const waitMs = activeMs > gapMs / 5 ? Math.max(5, quietMs / 10) : untilBeatMs(this.#clock, quietMs);
     this.#timer?.cancel();
-    this.#timer = this.#clock.setTicker(waitMs, () => this.#beat());
+    this.#timer = setBeat(this.#clock, waitMs, () => this.#beat());
     if (activeMs >= this.#thresholdMs) this.#measured(activeMs, this.#ask(beat));
     // A process that is suspended while it waits for input counts that time as idle.
     else if (gapMs - quietMs >= Math.max(WARN_MS, this.#thresholdMs))

@@ -12,14 +12,28 @@ export function untilBeatMs(clock: Clock, intervalMs: number): number {
   return Math.ceil(leftMs < EARLY_MS ? leftMs + intervalMs : Math.max(leftMs, intervalMs / 2));
 }
 
+let isSetting = false;
+
+/** Whether the timer that is being created is a beat. Each beat replaces its timer, so recording their origins would keep an idle process busy. */
+export const isSettingBeat = (): boolean => isSetting;
+
+/** Sets the timer of one beat. It is a ticker, because a clock tells polling from deadlines by the kind of timer. */
+export function setBeat(clock: Clock, ms: number, callback: () => void): Timer {
+  isSetting = true;
+  try {
+    return clock.setTicker(ms, callback);
+  } finally {
+    isSetting = false;
+  }
+}
+
 /** A ticker that pauses for {@link untilBeatMs}. */
 export function onBeat(clock: Clock, intervalMs: number, callback: () => void): Timer {
   const tick = (): void => {
     timer.cancel();
-    timer = clock.setTicker(untilBeatMs(clock, intervalMs), tick);
+    timer = setBeat(clock, untilBeatMs(clock, intervalMs), tick);
     callback();
   };
-  // A clock tells polling from deadlines by the kind of timer.
-  let timer = clock.setTicker(untilBeatMs(clock, intervalMs), tick);
+  let timer = setBeat(clock, untilBeatMs(clock, intervalMs), tick);
   return { cancel: () => timer.cancel() };
 }

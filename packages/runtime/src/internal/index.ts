@@ -17,7 +17,7 @@ export type { Steps } from '../clock/steps.js';
 export { describeOffset, isSkewed, majorityClock, offsetBetween, offsetOfReply } from '../clock/clock-offset.js';
 export type { ClockOffset } from '../clock/clock-offset.js';
 export { CLOCK_DOUBT_MS, ClockWatch, isAhead, onClockJump } from '../clock/clock-watch.js';
-export { EARLY_MS, onBeat, untilBeatMs } from '../clock/beat.js';
+export { isSettingBeat, setBeat, EARLY_MS, onBeat, untilBeatMs } from '../clock/beat.js';
 export { LoopLag } from '../clock/loop-lag.js';
 export { explainStalls, stallCause } from '../clock/recent-stall.js';
 export type { RecentStall } from '../clock/recent-stall.js';
