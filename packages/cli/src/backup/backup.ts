@@ -54,7 +54,7 @@ export const backup = defineCommand({
   },
 });
 
-/** Keeps a script from deleting older backups, which may have the only copy of an upload. */
+/** Exit code 2 keeps a script from deleting older backups, which may have the only copy of an upload. */
 const exitCodeOf = ({ missingUploads }: BackupSummary): number => (missingUploads.length === 0 ? 0 : 2);
 
 /** Decrypts and verifies an existing backup. */

@@ -6,7 +6,7 @@ import { UsageError } from '../shared/command.js';
 import { Questions } from '../shared/questions.js';
 
 export const PASSPHRASE_VARIABLE = 'STEPPE_BACKUP_PASSPHRASE';
-/** A stolen file can be brute-forced offline. */
+/** Short passphrases are refused, because a stolen file can be brute-forced offline. */
 const MIN_LENGTH = 12;
 
 type Io = Pick<CliIo, 'environment' | 'terminal' | 'input' | 'writeError'>;

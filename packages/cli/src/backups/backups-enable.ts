@@ -163,7 +163,7 @@ async function installJob(
   if (!isSameNode) await stopRuns(client);
 }
 
-/** Gives the job today's program, unless it has it. A run that has begun goes on. */
+/** Updates the job to the program of this version, if it has another. A run that has started is not interrupted. */
 export async function renewBackups(client: ApiClient, io: CliIo): Promise<void> {
   const [settings, job] = [await readSettings(client), await unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB))];
   if (settings === undefined || job?.Stop !== false) return;

@@ -21,7 +21,7 @@ export const backupsRun = defineCommand({
   },
 });
 
-/** @returns the exit code */
+/** Starts a run, prints its output until it ends, and returns the exit code of the command. */
 export async function runNow(session: BackupsSession): Promise<number> {
   const code = await untilInterrupted(session.io, (signal) => launch(session, signal));
   if (code === undefined)
@@ -44,13 +44,13 @@ async function launch({ client, io }: BackupsSession, signal: AbortSignal): Prom
   for (let isOver = false; !isOver; ) {
     isOver = Boolean(await Promise.race([ending, sleep(new SystemClock(), POLL_MS)]));
     const query = { id, task: BACKUP_TASK, type: 'stdout', plain: true, offset } as const;
-    // There is no log before the task has started, and a later turn gets what this one misses.
-    const news = await client
+    // Errors are ignored, because there is no log before the task starts, and the next poll reads what this one misses.
+    const output = await client
       .download('/v1/client/fs/logs/{id}', query, { signal })
       .then(({ body }) => text(body))
       .catch(() => '');
-    offset += Buffer.byteLength(news);
-    io.writeOut(news);
+    offset += Buffer.byteLength(output);
+    io.writeOut(output);
   }
   const { TaskStates, ClientDescription } = await ending;
   const last = TaskStates?.[BACKUP_TASK]?.Events?.findLast(({ Type }) => /Terminated|Fail/.test(Type));

@@ -35,7 +35,7 @@ export async function repositoryAt(url: string, flags: Flags, io: CliIo): Promis
   return { url, credentials, passphrase: await readPassphrase(flags['passphrase-file'], io, 'decrypt') };
 }
 
-/** That of `-repository`, or else that of the cluster. */
+/** Returns the repository that `-repository` names, or else that of the cluster's scheduled backups. */
 export async function findRepository(flags: Flags, io: CliIo, connect: () => ApiClient): Promise<Repository> {
   if (flags.repository !== undefined) return repositoryAt(flags.repository, flags, io);
   if (flags['passphrase-file'] !== undefined) throw new UsageError('-passphrase-file needs -repository');

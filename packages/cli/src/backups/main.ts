@@ -1,4 +1,5 @@
-// The program that `steppe backups enable` uploads. Its argument is the name of its job. Exit code 2 if it has printed a failure.
+// The program that `steppe backups enable` uploads. Its argument is the name of its job. It exits with 2 after
+// printing a failure.
 import { runBackupsTask } from '@steppe/operations/backups/internal';
 import { errorMessage } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';

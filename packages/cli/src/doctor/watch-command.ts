@@ -1,4 +1,4 @@
-// `steppe doctor -watch`.
+// Runs the watcher in the foreground for `steppe doctor -watch`, with its state in a local file.
 import type { ConnectionOptions } from '@steppe/api/node';
 import { createDelivery, digest, notificationText, watchRegion } from '@steppe/operations/alerts/internal';
 import { collectMachineFacts, type DoctorProgram, type Installation } from '@steppe/operations/diagnosis/internal';
@@ -29,12 +29,12 @@ export async function runWatch({ flags, io, program, installations, skip, connec
   if (directory === undefined)
     throw new UsageError('-watch needs a directory for its state: set HOME or XDG_DATA_HOME');
   await makeDirectoryDurably(directory);
-  // What one receiver was told about one region is news to every other.
+  // Each combination of region and receiver has its own state, because each receiver must get all alerts.
   const { address, region } = connectionOf({ flags, io: { environment: io.environment } });
   const file = join(directory, `watch-${digest(address, region, receiver.webhook ?? '')}.json`);
-  const caller = { program: askingOnce(program), environment: io.environment };
+  const caller = { program: withCachedEtcd(program), environment: io.environment };
   const connection = await connect();
-  io.writeError(`Watching the region. What was told is kept in ${file}.\n`);
+  io.writeError(`Watching the region. The state of its alerts is kept in ${file}.\n`);
   await untilInterrupted(io, (signal) =>
     watchRegion({
       connection,
@@ -56,8 +56,8 @@ export async function runWatch({ flags, io, program, installations, skip, connec
   );
 }
 
-/** Once etcd has run, it is not started again for each look. */
-function askingOnce({ name, findEtcd }: DoctorProgram): DoctorProgram {
+/** Caches a successful search for etcd, so that the watcher does not start that program at every poll. */
+function withCachedEtcd({ name, findEtcd }: DoctorProgram): DoctorProgram {
   let found: unknown;
   return { name, ...(findEtcd && { findEtcd: async (...args) => (found ??= await findEtcd(...args)) }) };
 }

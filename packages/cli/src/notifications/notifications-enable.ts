@@ -64,7 +64,7 @@ export const notificationsEnable = defineCommand({
   },
 });
 
-/** Gives the watcher today's program, unless it has it. */
+/** Updates the watcher to the program of this version, if it has another. */
 export async function renewWatcher(client: ApiClient, io: CliIo): Promise<void> {
   const { job, settings } = await readWatcher(client);
   if (settings === undefined || job?.Stop !== false) return;
@@ -93,7 +93,10 @@ async function chooseSettings(client: ApiClient, { flags, io }: Context): Promis
   };
 }
 
-/** The token of the watcher reads all jobs, so the machines of servers come first. A second one gets a standby. */
+/**
+ * Prefers nodes on the machines of servers, because the watcher's token reads all jobs. A second such node gets a
+ * standby.
+ */
 async function tryNodes(trial: Trial, context: Context): Promise<Placement> {
   const { client, program, settings } = trial;
   const only = settings.node;
@@ -129,6 +132,6 @@ async function startWatcher(trial: Trial, placement: Placement): Promise<void> {
     ),
   );
   io.writeOut(`Notifications are on. The watcher runs on the node ${oneLine(NodeName)}.\n`);
-  // The scheduler has the last word.
+  // The scheduler may have chosen a node that has not been tested yet.
   if (!placement.chosen.includes(NodeID)) await tryDelivery(trial, { ID: NodeID, Name: NodeName });
 }

@@ -27,13 +27,13 @@ export const notificationsStatus = defineCommand({
   help: 'Shows the settings of the notifications, whether their watcher runs, the findings that it has reported and that still hold, and the last failure of a delivery. Of each address, it shows only the host.',
   run: async ({ flags, io }) => {
     const client = createNotificationsClient({ flags, io });
-    const { settings, running, told } = await readWatcher(client);
+    const { settings, running, alertState } = await readWatcher(client);
     if (settings === undefined) {
       io.writeOut(formatted(flags, { Enabled: false }) ?? `${NOT_ENABLED}\n`);
       return 0;
     }
     const [watcher, standby] = running.filter((each) => each.TaskStates?.[WATCHER_TASK]?.State === 'running');
-    const findings = criticalFirst(notifiedAlerts(told));
+    const findings = criticalFirst(notifiedAlerts(alertState));
     const status = {
       Enabled: true,
       WebhookHost: hostOf(settings.webhook),

@@ -16,7 +16,7 @@ type Flags = FlagValues<typeof RECEIVER_FLAGS>;
 
 const MAX_ADDRESS = 4_096;
 
-/** What is not given is `undefined`. @throws UsageError, which quotes no address */
+/** Reads the receiver from flags, files and the environment. Errors quote no address, because addresses are secrets. */
 export async function readReceiver(flags: Flags, io: CliIo): Promise<Receiver> {
   const format = FORMAT_NAMES.find((name) => name === flags.format);
   if (format !== flags.format) throw new UsageError(`-format must be one of ${FORMAT_NAMES.join(', ')}`);

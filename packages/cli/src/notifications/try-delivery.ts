@@ -1,4 +1,4 @@
-// What counts is whether a node reaches the receiver, so the test message comes from a short job there.
+// A short job sends the test message, because it is the watcher's node that must reach the receiver.
 import type { ApiClient } from '@steppe/api';
 import { listProgram, runTrial, sendProgram, type ShippedProgram } from '@steppe/apps/internal';
 import {
@@ -26,7 +26,10 @@ export const WATCHER_PROGRAM = { packageName: '@steppe/cli', name: 'doctor-watch
 export const sendWatcherProgram = (client: ApiClient): Promise<ShippedProgram> =>
   sendProgram(client, listProgram(WATCHER_PROGRAM));
 
-/** @returns false if the node has no room for the trial @throws an `Error` if it cannot deliver */
+/**
+ * Sends a test message from a node. Resolves to false if the node has no room for the job, and rejects if the delivery
+ * fails.
+ */
 export async function tryDelivery(
   { client, io, program, settings }: Trial,
   node: { readonly ID: string; readonly Name: string },

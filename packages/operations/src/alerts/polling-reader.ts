@@ -157,7 +157,9 @@ export class PollingReader extends RegionReader {
         this.#cache.certificates.set(name, this.#stamp({ ...certificate, error: undefined }));
   }
 
-  /** Repeats the TLS handshake for the certificates that have a problem, or may have been replaced, the oldest first. */
+  /**
+   * Repeats the TLS handshake for the certificates that have a problem, or may have been replaced, the oldest first.
+   */
   async #recheckCertificates(address: string, names: readonly string[], changedMs: number): Promise<void> {
     const checkedMs = (name: string): number => this.#cache.certificates.get(name)?.atMs ?? -LONG_TTL_MS;
     const hasProblem = (name: string): boolean =>

@@ -5,7 +5,8 @@ import { MAX_TRACKED_ALERTS } from './alert-state.js';
 import { digest, type Alert, type TrackedAlert } from './alert.js';
 
 /**
- * The quota of each owner shrinks as the state fills. The second tier keeps room for owners with few alerts, and the room
+ * The quota of each owner shrinks as the state fills. The second tier keeps room for owners with few alerts, and the
+ * room
  * beyond it is reserved for overflow alerts.
  */
 const TIERS = [

@@ -28,7 +28,9 @@ export interface WatchOptions {
   /** Chooses an agent again after a poll that has not reached the region. */
   readonly reconnect?: () => Promise<ConnectionOptions>;
   readonly store: StateStore;
-  /** Makes one attempt, which must end within seconds. If it rejects, a later poll sends the changes that still apply. */
+  /**
+   * Makes one attempt, which must end within seconds. If it rejects, a later poll sends the changes that still apply.
+   */
   readonly send: (notification: Notification, signal: AbortSignal) => Promise<void>;
   /** Makes one attempt. It is called once a minute, except during a monitoring outage. */
   readonly ping?: ((signal: AbortSignal) => Promise<void>) | undefined;

@@ -1,4 +1,4 @@
-// The records of the backups in all namespaces, as one list of jobs shows them.
+// Reads the backup records of all namespaces from a single list of jobs.
 import type { ApiClient, JobListStub } from '@steppe/api';
 import {
   backupRecordId,
@@ -11,9 +11,9 @@ import { splitJobId } from '@steppe/domain/apps/internal';
 import { FAILURES } from './failures.js';
 import { BACKUPS_JOB } from './stored-secrets.js';
 
-/** The record of the region is kept like that of an app of this name. */
+/** The region's record is stored as if it belonged to an app with this name. */
 export const REGION_RECORD = 'region';
-/** Longer than an election. */
+/** A launch may be this late without being missed, which outlasts an election. */
 const LAUNCH_SLACK_MS = 60_000;
 
 export interface OwnedRecord extends BackupRecord {
@@ -22,7 +22,7 @@ export interface OwnedRecord extends BackupRecord {
 }
 
 export interface BackupRecords {
-  /** Missing if backups were never on, or the token may not see it. */
+  /** The region has no record if backups were never enabled, or if the token may not read it. */
   readonly region: OwnedRecord | undefined;
   readonly apps: readonly OwnedRecord[];
   /** The runs that have not ended, oldest first. */
@@ -54,7 +54,7 @@ export const RECORDS_QUERY = {
 export const listRecords = async (client: ApiClient): Promise<BackupRecords> =>
   recordsIn(await client.get('/v1/jobs', RECORDS_QUERY));
 
-/** A run that has begun, and has recorded no end, cannot be merely late. */
+/** A run that has started without recording its end is not merely late, so it gets no slack. */
 const slackOf = ({ lockedSinceMs }: BackupRecord): number => (lockedSinceMs === undefined ? LAUNCH_SLACK_MS : 0);
 
 /** A run makes its result due when it begins. If it is killed, that shows as soon as it no longer runs. */
@@ -65,6 +65,6 @@ export function judgeRegion({ region, runs }: BackupRecords, nowMs: number): Bac
   return isBlocked ? { ...problem, kind: 'unplaced', cause: FAILURES.unplaced } : problem;
 }
 
-/** Goes with a new due time, so that a missed backup stays a problem until a good one has been made. */
+/** Turns a problem into a recorded failure, so that it survives a new due time and lasts until the next good backup. */
 export const carryOver = (problem: BackupProblem | undefined): BackupRecord =>
   problem === undefined ? {} : { failure: problem.cause, failureKind: problem.kind, isShared: problem.isShared };

@@ -34,7 +34,7 @@ export const DEFAULT_SETTINGS = {
   memory: 512,
 };
 
-/** `undefined` while backups are off. */
+/** Resolves to `undefined` while backups are off. */
 export async function readSettings(client: ApiClient): Promise<BackupSettings | undefined> {
   const job = await unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB));
   return tryDecodeJson(SETTINGS, job?.Meta?.[META] ?? '');
@@ -43,7 +43,10 @@ export async function readSettings(client: ApiClient): Promise<BackupSettings | 
 export const nextRunMs = ({ at, timeZone }: Pick<BackupSettings, 'at' | 'timeZone'>): number | undefined =>
   nextLaunch({ enabled: true, spec: at, specs: [], specType: 'cron', prohibitOverlap: true, timeZone }, Date.now());
 
-/** The flags of `restic forget`. Without the first, a manual run would take the place of that day's earlier one. */
+/**
+ * Returns the flags of `restic forget`. Without `--keep-within`, a manual run would displace that day's earlier
+ * backup.
+ */
 export const retentionFlags = ({ keepDaily, keepWeekly, keepMonthly }: BackupSettings): readonly string[] => [
   '--keep-within=1d',
   `--keep-daily=${keepDaily}`,
@@ -65,7 +68,7 @@ function batchJob(id: string, { nodeId, memory }: BackupSettings, program: Shipp
     Name: BACKUP_TASK,
     ...programTask(program, { args: [id], heartbeat: '5m' }),
     Identity: { Env: true },
-    // Time for restic to remove its lock, and for the program to record the interruption.
+    // This leaves time for restic to remove its lock, and for the program to record the interruption.
     KillTimeout: nanoseconds(20_000),
     Resources: { CPU: 100, MemoryMB: memory },
   };

@@ -54,7 +54,9 @@ const isUsable = async (client: ApiClient, { ID: id, Status, SchedulingEligibili
   SchedulingEligibility === 'eligible' &&
   (await client.get('/v1/join/status/{id}', { id })).Problem === '';
 
-/** An outdated agent would let other tokens reach the secrets of the backups, so it is refused even while it is down. */
+/**
+ * An outdated agent would let other tokens reach the secrets of the backups, so it is refused even while it is down.
+ */
 function requireVersion(agent: string, build: string | undefined): void {
   const refusal = versionRefusal(`The ${oneLine(agent)}`, steppeVersionIn(build) ?? UNNAMED_VERSION);
   if (refusal !== undefined) throw new Error(`${refusal}.`);

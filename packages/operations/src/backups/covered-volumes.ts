@@ -4,7 +4,7 @@ import { isAppService, marksOf } from '@steppe/domain/apps/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { mapLimit } from '@steppe/runtime/internal';
 
-const AT_ONCE = 8;
+const CONCURRENCY = 8;
 
 export interface AppWithVolumes {
   readonly namespace: string;
@@ -15,15 +15,17 @@ export interface AppWithVolumes {
 
 export interface VolumeSurvey {
   readonly apps: readonly AppWithVolumes[];
-  /** Those that no app mounts. A volume in the configuration of a node has no namespace, and a CSI volume no node. */
+  /**
+   * The volumes that no app mounts. A volume in a node's configuration has no namespace, and a CSI volume has no node.
+   */
   readonly others: readonly Readonly<Record<'Name' | 'Namespace' | 'NodeID', string>>[];
 }
 
-/** Those of all namespaces, with the stopped ones. */
+/** Lists the apps of all namespaces that mount volumes, including stopped apps. */
 export async function listAppsWithVolumes(client: ApiClient): Promise<readonly AppWithVolumes[]> {
   const jobs = await client.get('/v1/jobs', { namespace: '*', meta: true });
   const services = jobs.filter((job) => isAppService(marksOf(job)));
-  const apps = await mapLimit(services, AT_ONCE, async ({ Namespace: namespace, ID: id }) => {
+  const apps = await mapLimit(services, CONCURRENCY, async ({ Namespace: namespace, ID: id }) => {
     const groups = (await unlessMissing(client.get('/v1/job/{id}', { namespace, id })))?.TaskGroups ?? [];
     const sources = groups.flatMap(({ Volumes }) => Object.values(Volumes ?? {}).map(({ Source }) => Source));
     return { namespace, app: id, sources };

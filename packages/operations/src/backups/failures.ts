@@ -19,6 +19,9 @@ export type FailureKind = keyof typeof FAILURES;
 
 const SUMMARIES: ReadonlyMap<string | undefined, string> = new Map(Object.entries(FAILURES));
 
-/** Describes a problem by its kind alone, because its recorded text can quote restic. Records of Steppe 0.6.0 have no kind. */
+/**
+ * Describes a problem by its kind alone, because its recorded text can quote restic. Records of Steppe 0.6.0 have no
+ * kind.
+ */
 export const summarizeProblem = ({ kind }: BackupProblem): string =>
   SUMMARIES.get(kind) ?? 'The last backup has failed';

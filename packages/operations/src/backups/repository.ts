@@ -6,16 +6,19 @@ const REQUIRED_FOR_S3 = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] as const;
 /** The variables with which restic reaches the storage. */
 const CREDENTIAL_VARIABLES = [...REQUIRED_FOR_S3, 'AWS_SESSION_TOKEN', 'AWS_DEFAULT_REGION'];
 
-/** A restic repository, with all that opens it. */
+/** A restic repository, with the secrets that open it. */
 export interface Repository {
-  /** Contains no secret. */
+  /** The address contains no secret, so messages may quote it. */
   readonly url: string;
   readonly passphrase: string;
-  /** Only those of `CREDENTIAL_VARIABLES` are used. */
+  /** Environment variables for restic. Only the names in `CREDENTIAL_VARIABLES` are passed on. */
   readonly credentials: Readonly<Record<string, string>>;
 }
 
-/** The name of the file of `steppe backup` in a repository. Names are flat, because restic 0.14 takes no path for its input. */
+/**
+ * The name of the file of `steppe backup` in a repository. Names are flat, because restic 0.14 takes no path for its
+ * input.
+ */
 export const CLUSTER_FILE = 'cluster.backup';
 
 export interface VolumeName {
@@ -33,20 +36,20 @@ export function parseVolumeFile(file: string): VolumeName | undefined {
   return namespace === undefined || app === undefined || volume === undefined ? undefined : { namespace, app, volume };
 }
 
-/** Those of the named variables that have a value. */
+/** Picks the named environment variables that have a value. */
 export const variablesIn = (
   environment: Environment,
   names: readonly string[] = CREDENTIAL_VARIABLES,
 ): Record<string, string> =>
   Object.fromEntries(names.flatMap((name) => (environment[name] ? [[name, environment[name]]] : [])));
 
-/** Needs neither restic nor the network. @throws an `Error` for an address or credentials that cannot work */
+/** Throws if an address or its credentials cannot work. The check needs neither restic nor the network. */
 export function checkRepository({ url, credentials }: Omit<Repository, 'passphrase'>): void {
   if (isAbsolute(url)) return;
   // The address is not quoted, because a wrong one may contain a password.
   if (!/^s3:(?:https?:\/\/)?[\w.:[\]-]+\/[\w.-][^\s@]*$/.test(url))
     throw new Error('The repository must be s3:https://HOST/BUCKET, with an optional path, or an absolute directory');
-  // Without them, restic would ask the metadata service of the cloud for the machine's own.
+  // Without credentials, restic would use those of the machine, from the metadata service of its cloud.
   const missing = REQUIRED_FOR_S3.filter((name) => !credentials[name]);
   if (missing.length > 0) throw new Error(`The repository ${url} needs credentials: set ${missing.join(' and ')}`);
 }

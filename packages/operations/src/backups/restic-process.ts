@@ -6,7 +6,10 @@ import { checkRepository, variablesIn, type Repository } from './repository.js';
 export type Chunks = AsyncIterable<Uint8Array>;
 
 export interface ResticOptions {
-  /** That of this process. restic gets only what it needs to find programs, proxies and CAs. */
+  /**
+   * The environment of this process. restic inherits only the variables that it needs to find programs, proxies and
+   * CAs.
+   */
   readonly environment: Environment;
   readonly signal?: AbortSignal | undefined;
 }
@@ -23,7 +26,7 @@ const MAX_FUTILE_RETRIES = 3;
 
 interface Call extends ResticOptions {
   readonly input?: Chunks | undefined;
-  /** Gives up soon after any kind of error, because the address may be wrong. */
+  /** The first call to a repository gives up after a few errors of any kind, because the address may be wrong. */
   readonly isFirst?: boolean;
 }
 
@@ -38,17 +41,17 @@ export async function* streamRestic(
   const env = {
     ...variablesIn(environment, INHERITED),
     ...variablesIn(repository.credentials),
-    // restic's own advice for small machines.
+    // restic's manual recommends this setting for machines with little memory.
     GOGC: '20',
     RESTIC_REPOSITORY: repository.url,
     RESTIC_PASSWORD: repository.passphrase,
   };
   const child = startProgram('restic', ['--no-cache', '--quiet', ...args], { env, stdio: ['pipe', 'pipe', 'pipe'] });
   let failure: unknown;
-  let killer: NodeJS.Timeout | undefined;
+  let killTimer: NodeJS.Timeout | undefined;
   const stop = (reason: unknown): void => {
     failure ??= reason;
-    if (child.kill('SIGINT')) killer ??= setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
+    if (child.kill('SIGINT')) killTimer ??= setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
     child.stdin.destroy();
     // A reader has no lock to remove, and would wait until somebody takes its output.
     if (args.includes('--no-lock')) child.stdout.destroy();
@@ -62,11 +65,11 @@ export async function* streamRestic(
     const cause = causes.filter((each) => isFirst || REFUSAL.test(each))[MAX_FUTILE_RETRIES - 1];
     if (cause !== undefined) stop(new Error(oneLine(cause)));
   });
-  let isFed = input === undefined;
+  let hasAllInput = input === undefined;
   async function* watched(): Chunks {
     try {
       yield* input ?? [];
-      isFed = true;
+      hasAllInput = true;
     } catch (error) {
       stop(error);
     }
@@ -77,7 +80,7 @@ export async function* streamRestic(
   try {
     yield* child.stdout;
     const code = await closed;
-    if (code !== 0 || !isFed || failure !== undefined)
+    if (code !== 0 || !hasAllInput || failure !== undefined)
       throw new Error(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`);
   } catch (error) {
     throw failure ?? error;
@@ -85,7 +88,7 @@ export async function* streamRestic(
     release();
     stop(undefined);
     await closed;
-    clearTimeout(killer);
+    clearTimeout(killTimer);
   }
 }
 

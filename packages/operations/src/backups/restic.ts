@@ -28,16 +28,16 @@ type Snapshot = v.InferOutput<typeof SNAPSHOT>;
 interface Options extends ResticOptions {
   /** The ID of the region that writes. Regions may share a repository. */
   readonly host?: string;
-  /** Creates an absent repository, but no bucket. */
+  /** Whether to create the repository if it does not exist. Its bucket must exist. */
   readonly creates?: boolean;
 }
 
 /** A complete file in a repository. */
 export interface StoredBackup {
-  /** That of restic's snapshot. Its first eight characters are shown. */
+  /** The ID of restic's snapshot. Commands show its first eight characters. */
   readonly id: string;
   readonly file: string;
-  /** The `host` that has stored it. */
+  /** The ID of the region that has stored the file. */
   readonly host: string;
   /** When restic began to read it. */
   readonly timeMs: number;
@@ -52,7 +52,8 @@ export interface BackupListing {
 }
 
 /**
- * Steppe's files in a restic repository. restic makes a snapshot even of an input that was cut off, so each file is followed by
+ * Steppe's files in a restic repository. restic makes a snapshot even of an input that was cut off, so each file is
+ * followed by
  * a tiny second snapshot that marks it as complete. `restic tag` would need an exclusive lock, which the lock of any
  * interrupted backup prevents for half an hour.
  */
@@ -82,12 +83,12 @@ export class Restic {
     return restic;
   }
 
-  /** Runs any command of restic. @returns its output */
+  /** Runs a command of restic, and returns its output. */
   run(args: readonly string[], input?: Chunks): Promise<string> {
     return text(streamRestic(this.repository, args, { ...this.options, input }));
   }
 
-  /** @param chunks - must throw instead of ending if they are incomplete @returns their size */
+  /** Stores a file, and returns its size. If the content is incomplete, `chunks` must throw instead of ending. */
   async store(file: string, chunks: Chunks): Promise<number> {
     const pair = `pair=${randomUUID()}`;
     const backUp = (name: string, tags: readonly string[], input: Chunks): Promise<string> =>
@@ -107,7 +108,7 @@ export class Restic {
     return bytes;
   }
 
-  /** Takes no lock. */
+  /** Lists the complete files without taking a lock. */
   async list(): Promise<BackupListing> {
     const { snapshots, unreadable } = await this.#readSnapshots();
     const backups = pairsIn(snapshots)
@@ -122,7 +123,7 @@ export class Restic {
     return { backups, unreadable };
   }
 
-  /** Takes no lock. Throws instead of ending unless it has yielded the whole file. */
+  /** Reads a file without taking a lock. It throws instead of ending unless it has yielded the whole file. */
   async *read({ id, file, bytes }: StoredBackup): Chunks {
     let seen = 0;
     for await (const chunk of streamRestic(this.repository, ['--no-lock', 'dump', id, `/${file}`], this.options)) {
@@ -133,7 +134,8 @@ export class Restic {
   }
 
   /**
-   * Deletes the incomplete files, and those that the policy does not keep. Those of other hosts stay. No `store` of this one may be running.
+   * Deletes this region's incomplete files, and those that the policy does not keep. No `store` of this region may be
+   * running.
    * @param policy - flags of `restic forget`, such as `--keep-daily=7`, which apply to each name
    */
   async retain(policy: readonly string[]): Promise<void> {
@@ -162,7 +164,10 @@ export class Restic {
     if (ids.length > 0) await this.run(['forget', ...ids]);
   }
 
-  /** `restic snapshots` succeeds without those that it cannot read, so its output is compared with the names in the storage. */
+  /**
+   * `restic snapshots` succeeds without those that it cannot read, so its output is compared with the names in the
+   * storage.
+   */
   async #readSnapshots(): Promise<{ readonly snapshots: readonly Snapshot[]; readonly unreadable: readonly string[] }> {
     const stored = await this.#listSnapshotIds();
     const json = await this.run(['--no-lock', 'snapshots', '--json']);

@@ -1,4 +1,4 @@
-// What the job of the backups must know, and no job specification may contain.
+// The secrets of the backups' job. They are stored in a variable, because many tokens may read a job specification.
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
@@ -20,7 +20,7 @@ export const secretsVariable = (job: string): { readonly namespace: string; read
   path: `nomad/jobs/${job}`,
 });
 
-/** `undefined` while backups are off. */
+/** Resolves to `undefined` while backups are off. */
 export async function readStoredSecrets(
   client: ApiClient,
   job: string = BACKUPS_JOB.id,

@@ -5,18 +5,18 @@ import type { Facts, Finding, Gap, Outcome, Severity } from './checks/check.js';
 import { NODE_SAMPLE } from './facts/region-facts.js';
 import { NO_TOKEN } from './facts/region-reader.js';
 
-/** As monitoring plugins have them. */
+/** The exit codes follow the convention of Nagios plugins. */
 export const EXIT_CODES = { ok: 0, warning: 1, critical: 2, unknown: 3 } satisfies Readonly<Record<string, number>>;
 
 export interface Report {
   readonly status: keyof typeof EXIT_CODES;
-  /** The most severe first. */
+  /** The findings are ordered by severity, the most severe first. */
   readonly findings: readonly GroupedFinding[];
   readonly gaps: readonly GroupedGap[];
-  /** IDs of checks. */
+  /** `passed` and `skipped` contain the IDs of checks. */
   readonly passed: readonly string[];
   readonly skipped: readonly string[];
-  /** What was left out on purpose. */
+  /** The notes name what was left out on purpose, and the age of the last backups. */
   readonly notes: readonly string[];
 }
 
@@ -29,13 +29,13 @@ export interface GroupedFinding extends Pick<Finding, 'severity' | 'cause' | 're
 
 interface GroupedGap {
   readonly id: string;
-  /** Empty if the check saw nothing for this reason. */
+  /** The list is empty if the gap concerns the whole check. */
   readonly subjects: readonly string[];
   readonly reason: string;
 }
 
 const SEVERITIES: readonly Severity[] = ['critical', 'warning', 'info'];
-/** Causes quote nodes and jobs. */
+/** Texts are limited because they quote nodes and jobs, which can make them arbitrarily long. */
 const MAX_TEXT = 600;
 const ONLY_LOCAL =
   'Without a token, only this machine, its agent and its path to the leader were checked; -token adds the region.';

@@ -1,4 +1,5 @@
-// The things that findings are about. Stored alerts are identified by these labels, so a changed label repeats an alert.
+// The things that findings are about. Stored alerts are identified by these labels, so a changed label repeats an
+// alert.
 import type { NodeListStub } from '@steppe/api';
 import { shorten } from '@steppe/values';
 

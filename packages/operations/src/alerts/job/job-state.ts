@@ -1,10 +1,14 @@
-// The state of the watcher in a variable, which also says which allocation watches. Any other one stands by.
+// Stores the state of the watcher in a variable. That variable also names the active allocation, and all others stand
+// by.
 import type { AllocationListStub, ApiClient, NodeListStub, Variable } from '@steppe/api';
 import { createHash } from 'node:crypto';
 import type { StateStore } from '../watcher.js';
 import { readVariable, STATE_PATH } from './variables.js';
 
-/** A node that is lost with the leader is only unheard for five minutes, in which its allocations keep their status. */
+/**
+ * The node is checked too, because one that is lost together with the leader keeps running allocations for five
+ * minutes.
+ */
 export const isRunning = ({ ClientStatus, NodeID }: AllocationListStub, nodes: readonly NodeListStub[]): boolean =>
   ClientStatus === 'running' && nodes.some(({ ID, Unheard }) => ID === NodeID && Unheard !== true);
 
@@ -19,29 +23,29 @@ export class JobState implements StateStore {
     this.#receiver = createHash('sha256').update(webhook).digest('hex').slice(0, 8);
   }
 
-  /** A new receiver has not been told anything. */
+  /** Ignores the state of another receiver, because a new receiver must get all open alerts. */
   async load(signal: AbortSignal): Promise<string | undefined> {
     const items = (await this.#read(signal))?.Items;
     return items?.['receiver'] === this.#receiver ? items['told'] : undefined;
   }
 
-  async save(told: string, signal: AbortSignal): Promise<void> {
+  async save(text: string, signal: AbortSignal): Promise<void> {
     const state = await this.#read(signal);
-    if (this.#otherIn(state) !== undefined) throw new Error('another allocation has taken over');
-    await this.#write(state, { told, receiver: this.#receiver }, signal);
+    if (this.#otherWatcherIn(state) !== undefined) throw new Error('another allocation has taken over');
+    await this.#write(state, { told: text, receiver: this.#receiver }, signal);
   }
 
-  /** @throws an `Error` while another allocation watches */
+  /** Makes this allocation the active one. Rejects while another active allocation is still running. */
   async takeOver(signal: AbortSignal): Promise<void> {
     const state = await this.#read(signal);
-    const other = this.#otherIn(state);
+    const other = this.#otherWatcherIn(state);
     if (other !== undefined && (await this.#isAlive(other, signal))) throw new Error(`${other} watches`);
     await this.#write(state, {}, signal);
   }
 
-  /** A region that does not answer is no reason to fall silent. */
+  /** Resolves to false if the region does not answer, because the watcher must still report that outage. */
   async isReplaced(signal: AbortSignal): Promise<boolean> {
-    return this.#otherIn(await this.#read(signal).catch(() => undefined)) !== undefined;
+    return this.#otherWatcherIn(await this.#read(signal).catch(() => undefined)) !== undefined;
   }
 
   async #isAlive(id: string, signal: AbortSignal): Promise<boolean> {
@@ -50,7 +54,7 @@ export class JobState implements StateStore {
     return isRunning(allocation, await this.#client.get('/v1/nodes', { prefix: allocation.NodeID }, { signal }));
   }
 
-  #otherIn(state: Variable | undefined): string | undefined {
+  #otherWatcherIn(state: Variable | undefined): string | undefined {
     const watcher = state?.Items?.['watcher'];
     return watcher === this.#allocationId ? undefined : watcher;
   }

@@ -1,4 +1,4 @@
-// What the allocations of the job do.
+// The main loop of the watcher's allocations.
 import type { ApiClient } from '@steppe/api';
 import type { ConnectionOptions } from '@steppe/api/node';
 import type { Clock } from '@steppe/runtime';
@@ -18,22 +18,22 @@ interface Task {
   readonly log: (line: string) => void;
 }
 
-const STANDBY = { baseMs: 1_000, maxMs: 10_000 };
-const REQUEST_MS = 3_000;
+const STANDBY_BACKOFF = { baseMs: 1_000, maxMs: 10_000 };
+const REQUEST_TIMEOUT_MS = 3_000;
 
-/** Waits for its turn, and watches until another allocation takes over. */
+/** Stands by until this allocation can become the active one, and then watches until another takes over. */
 export async function runWatcher(task: Task, settings: Settings): Promise<void> {
   const { connection, client, clock, log } = task;
-  const briefly = <T>(ask: (signal: AbortSignal) => Promise<T>): Promise<T> =>
-    withDeadline({ clock, timeoutMs: REQUEST_MS }, ask);
+  const withTimeout = <T>(request: (signal: AbortSignal) => Promise<T>): Promise<T> =>
+    withDeadline({ clock, timeoutMs: REQUEST_TIMEOUT_MS }, request);
   const store = new JobState(client, task.allocationId, settings.webhook);
   const { send, ping } = createDelivery(settings, clock);
   const stop = new AbortController();
   const recovered = new Set<string>();
 
-  /** Makes one attempt, and notes its outcome for `status` if the region answers. */
+  /** Makes one delivery attempt, and records its outcome for `steppe notifications status` if the region answers. */
   async function attempt(path: string, deliver: () => Promise<void> | undefined): Promise<void> {
-    if (await briefly((signal) => store.isReplaced(signal))) stop.abort();
+    if (await withTimeout((signal) => store.isReplaced(signal))) stop.abort();
     stop.signal.throwIfAborted();
     const now = new Date(clock.now()).toISOString();
     try {
@@ -41,11 +41,13 @@ export async function runWatcher(task: Task, settings: Settings): Promise<void> 
     } catch (error) {
       recovered.delete(path);
       const Items = { FailedAt: now, Error: errorMessage(error) };
-      await briefly((signal) => client.put('/v1/var/{path}', { path }, { Items }, { signal })).catch(() => undefined);
+      await withTimeout((signal) => client.put('/v1/var/{path}', { path }, { Items }, { signal })).catch(
+        () => undefined,
+      );
       throw error;
     }
     if (recovered.has(path)) return;
-    await briefly(async (signal) => {
+    await withTimeout(async (signal) => {
       const failure = (await readVariable(client, path, signal))?.Items;
       if (failure)
         await client.put('/v1/var/{path}', { path }, { Items: { RecoveredAt: now, ...failure } }, { signal });
@@ -55,7 +57,7 @@ export async function runWatcher(task: Task, settings: Settings): Promise<void> 
 
   const onRetry = (error: unknown, { failures }: { readonly failures: number }): void =>
     failures === 1 ? log(`standing by: ${errorMessage(error)}`) : undefined;
-  await retry({ clock, backoff: STANDBY, onRetry }, () => briefly((signal) => store.takeOver(signal)));
+  await retry({ clock, backoff: STANDBY_BACKOFF, onRetry }, () => withTimeout((signal) => store.takeOver(signal)));
   log('watching');
   await watchRegion({
     connection,

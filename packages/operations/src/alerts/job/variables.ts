@@ -1,4 +1,4 @@
-// What the commands and the job keep in the variables of their namespace.
+// The variables through which the commands and the watcher's job exchange settings and state.
 import type { ApiClient, Variable } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { NOTIFICATIONS_NAMESPACE } from '@steppe/domain/internal';
@@ -9,11 +9,14 @@ import { FORMAT_NAMES } from '../receivers/formats.js';
 /** The name of the namespace, of the job and of the policy. */
 export const NOTIFICATIONS = NOTIFICATIONS_NAMESPACE;
 export const TRIAL_JOB = `${NOTIFICATIONS}-trial`;
-/** What a trial prints after a success. Otherwise it prints the cause. */
+/** A trial job prints this word after a success, and otherwise the cause of its failure. */
 export const DELIVERED = 'delivered';
-/** Has the items `watcher` (the allocation whose turn it is), `told`, and `receiver` (a digest of who was told). */
+/**
+ * This variable has the items `watcher` (the active allocation), `told` (the alerts) and `receiver` (a digest of the
+ * webhook).
+ */
 export const STATE_PATH = 'watcher/state';
-/** Each has the items `FailedAt`, `Error`, and `RecoveredAt` after the next success. */
+/** These variables have the items `FailedAt` and `Error`, and get `RecoveredAt` after the next success. */
 export const FAILURE_PATHS = { send: 'watcher/message-failure', ping: 'watcher/ping-failure' } as const;
 
 const ADDRESS = v.pipe(v.string(), v.url());
@@ -37,7 +40,7 @@ export async function readSettings(client: ApiClient, job: string): Promise<Sett
   return tryDecodeJson(SETTINGS, (await readVariable(client, settingsPath(job)))?.Items?.['settings'] ?? '');
 }
 
-/** @returns the index of their last change */
+/** Writes the settings if they have changed, and returns the index of their last change. */
 export async function writeSettings(client: ApiClient, job: string, settings: Settings): Promise<number> {
   const Items = { settings: JSON.stringify(settings) };
   const before = await readVariable(client, settingsPath(job));

@@ -7,7 +7,10 @@ export const WATCHER_TASK = 'watcher';
 /** The key of the job's `meta` that marks it. Its value changes with the settings, which restarts the task. */
 export const SETTINGS_META = 'steppe.notifications';
 
-/** That of `steppe doctor`. Only the closest rule applies to a namespace, so its own repeats the capabilities. */
+/**
+ * Allows what `steppe doctor` needs. Only the closest rule applies to a namespace, so the watcher's repeats the
+ * capabilities.
+ */
 export const WATCHER_POLICY = `agent { policy = "read" }
 node { policy = "read" }
 operator { policy = "read" }
@@ -21,11 +24,11 @@ namespace "${NOTIFICATIONS}" {
 }
 `;
 
-/** All by ID, because nodes choose their own names and metadata. */
+/** Where the watcher runs. Nodes are identified by their IDs, because they choose their own names and metadata. */
 export interface Placement {
-  /** Empty for any. */
+  /** The only node that may run the watcher, or an empty string if any node may. */
   readonly only: string;
-  /** One for each allocation. */
+  /** The preferred nodes, one for each allocation. */
   readonly chosen: readonly string[];
   readonly onServers: readonly string[];
 }
@@ -59,14 +62,14 @@ export const watcherJob = (
 ): JobInput => ({
   ...jobOf(NOTIFICATIONS, only, {
     Count: chosen.length,
-    // Without deployments, because a failed one would stop the replacement of allocations.
+    // The job has no deployments, because a failed one would stop the replacement of allocations.
     Update: { MaxParallel: 0 },
     RestartPolicy: { Mode: 'delay', Attempts: 5, Interval: seconds(60), Delay: seconds(2) },
     ReschedulePolicy: { Unlimited: true, Delay: seconds(5), MaxDelay: seconds(60) },
     Tasks: [taskOf(program, [], 192)],
   }),
   Meta: { [SETTINGS_META]: `${index}` },
-  // No constraints, so that any node will do after a loss or a restore.
+  // These are affinities and not constraints, so that any node can take over after a loss or a restore.
   Affinities: [
     ...[chosen, onServers]
       .filter((ids) => ids.length > 0)
@@ -76,7 +79,7 @@ export const watcherJob = (
   ],
 });
 
-/** The placement from which a job was made. */
+/** Reads the placement back from a job that `watcherJob` has created. */
 export function placementOf({ Affinities }: Job, only: string): Placement {
   const [chosen = [], onServers = []] = (Affinities ?? []).flatMap(({ LTarget, RTarget }) =>
     LTarget === NODE_ID ? [RTarget.split(',')] : [],

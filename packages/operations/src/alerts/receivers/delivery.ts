@@ -7,10 +7,10 @@ import { STATUS_CODES, type IncomingHttpHeaders } from 'node:http';
 import { FORMATS, formatOf, type Format, type Payload } from './formats.js';
 import type { Message } from './notification-text.js';
 
-/** An address is `undefined` or empty if there is none. */
+/** The addresses that get notifications and pings. An unused address is `undefined` or empty. */
 export interface Receiver {
   readonly webhook?: string | undefined;
-  /** Default: by the host of the webhook. */
+  /** By default, the host of the webhook determines the format. */
   readonly format?: Format | undefined;
   readonly ping?: string | undefined;
 }
@@ -27,20 +27,22 @@ const MAX_PAUSE_MS = 3_600_000;
 export const hostOf = (address: string | undefined): string => (address ? new URL(address).host : '');
 
 export function createDelivery({ webhook, format, ping }: Receiver, clock: Clock): Delivery {
-  const [receiver, monitor] = [webhook, ping].map((address) => (address ? new Endpoint(address, clock) : undefined));
   return {
-    send:
-      receiver &&
-      ((message, signal) =>
-        withErrorPrefix(`cannot deliver to ${receiver.url.host}: `, () =>
-          receiver.request(FORMATS[format ?? formatOf(receiver.url)](message), signal),
-        )),
-    ping:
-      monitor &&
-      ((signal) => withErrorPrefix(`cannot ping ${monitor.url.host}: `, () => monitor.request(undefined, signal))),
+    send: webhook ? createSender(new Endpoint(webhook, clock), format) : undefined,
+    ping: ping ? createPinger(new Endpoint(ping, clock)) : undefined,
   };
 }
 
+function createSender(endpoint: Endpoint, format: Format = formatOf(endpoint.url)): Delivery['send'] {
+  const prefix = `cannot deliver to ${endpoint.url.host}: `;
+  return (message, signal) => withErrorPrefix(prefix, () => endpoint.request(FORMATS[format](message), signal));
+}
+
+function createPinger(endpoint: Endpoint): Delivery['ping'] {
+  return (signal) => withErrorPrefix(`cannot ping ${endpoint.url.host}: `, () => endpoint.request(undefined, signal));
+}
+
+/** An address that gets requests, and that can ask for a pause with `Retry-After`. */
 class Endpoint {
   readonly url: URL;
   readonly #clock: Clock;

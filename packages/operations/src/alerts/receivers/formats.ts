@@ -17,7 +17,7 @@ const HOSTS: readonly (readonly [RegExp, Format])[] = [
   [/^ntfy\.sh$/, 'ntfy'],
 ];
 const SUPPRESS_EMBEDS = 4;
-/** For each of the two lists. Many web servers refuse more than 100 kB. */
+/** This limit applies to each of the two lists, because many web servers refuse bodies over 100 kB. */
 const MAX_JSON_BYTES = 45_000;
 const MAX_JSON_FIELD = 2_000;
 
@@ -28,7 +28,7 @@ const asJson = (value: object): Payload => ({
   body: JSON.stringify(value),
 });
 
-/** Clients turn addresses into links even in plain text. */
+/** Breaks up URLs, because chat clients turn them into links even in plain text. */
 const withoutLinks = (text: string): string => text.replaceAll('://', '[:]//');
 
 /** A section has up to 3,000 characters. Push notifications show `text`. */
@@ -56,7 +56,7 @@ function discord(message: Message): Payload {
   return { ...payload, query: { wait: 'true' } };
 }
 
-/** From 4,096 bytes on, ntfy makes an attachment of a message. */
+/** The body stays below 4,096 bytes, because ntfy turns a longer message into an attachment. */
 const ntfy = (message: Message): Payload => ({
   headers: {
     'Content-Type': 'text/plain; charset=utf-8',
@@ -66,7 +66,7 @@ const ntfy = (message: Message): Payload => ({
   body: bodyOf(message, { maxBytes: 4_000, escape: withoutLinks }),
 });
 
-/** Named as in the output of `doctor -json`. */
+/** Encodes an alert with the field names of `steppe doctor -json`. */
 export const alertJson = ({
   check,
   severity,

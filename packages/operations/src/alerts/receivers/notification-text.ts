@@ -1,35 +1,35 @@
-// Puts a notification into the room that a receiver has.
+// Formats a notification as text within the size limit of a receiver.
 import { oneLine } from '@steppe/values/internal';
 import { criticalFirst, isCritical, type AlertSummary, type FiringAlert, type Notification } from '../notification.js';
 
 export interface Message extends Notification {
-  /** The node that sends it, if it is a test. */
+  /** The name of the node that sends a test message. It is unset for a real notification. */
   readonly testOf?: string;
 }
 
 interface TextRules {
-  /** In UTF-8, which has at least one byte for whatever a receiver counts as a character. */
+  /** The limit counts UTF-8 bytes, which is safe however a receiver counts characters. */
   readonly maxBytes: number;
   readonly escape: (text: string) => string;
 }
 
 const MAX_SUBJECT = 120;
 const MAX_SENTENCE = 450;
-/** For the counts of what is left out. */
+/** This room is reserved for the lines that count the omitted alerts. */
 const RESERVED_BYTES = 120;
 
-/** Strict parsers of JSON refuse half of a surrogate pair. */
+/** Shortens a text, and removes lone surrogates because strict JSON parsers refuse them. */
 export const clip = (text: string, length: number): string =>
   (text.length > length ? `${text.slice(0, length)}…` : text).replaceAll(/\p{Surrogate}/gu, '');
 
-/** The first items whose texts fit together, each with a separator of up to two bytes. */
+/** Returns the first items whose texts fit into `room` bytes, allowing two bytes for each separator. */
 export function takeFitting<T>(items: readonly T[], textOf: (item: T) => string, room: number): readonly T[] {
   let size = 0;
   const end = items.findIndex((item) => (size += Buffer.byteLength(textOf(item)) + 2) > room);
   return end === -1 ? items : items.slice(0, end);
 }
 
-/** Has only ASCII, so that it can be a header, and nothing that a receiver takes for markup. */
+/** The title is plain ASCII without markup, so that it is valid in an HTTP header and for every receiver. */
 export function titleOf({ region, began, ended, testOf }: Message): string {
   const critical = began.filter(isCritical).length;
   const counts = Object.entries({ critical, warning: began.length - critical, ended: ended.length })
@@ -39,7 +39,10 @@ export function titleOf({ region, began, ended, testOf }: Message): string {
   return `Steppe${name && ` in ${name}`}: ${testOf === undefined ? counts.join(', ') : 'test message'}`;
 }
 
-/** The first findings have their causes, the next ones only their names, and the rest is counted. Remedies get the room that is left. */
+/**
+ * The first alerts are shown with their causes, the next ones by name, and the rest as a count. Remedies fill any room
+ * left.
+ */
 export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: TextRules): string {
   const field = (text: string, length: number): string => escape(clip(oneLine(text), length));
   if (testOf !== undefined) return `The node ${field(testOf, MAX_SUBJECT)} can deliver notifications to this address.`;
@@ -51,10 +54,12 @@ export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: 
   const remedyOf = ({ remedy }: FiringAlert): string => `Remedy: ${field(remedy, MAX_SENTENCE)}\n`;
 
   const whole = maxBytes - RESERVED_BYTES;
+  // Resolved alerts get a fifth of the room if they compete with firing ones.
   const ends = takeFitting(ended, endLine, began.length === 0 ? whole : whole / 5).map(endLine);
   const room = whole - Buffer.byteLength(ends.join('\n'));
   const roomAfter = (texts: readonly string[]): number => room - Buffer.byteLength(texts.join('\n'));
   const fitting = takeFitting(began, withCause, room);
+  // If not all causes fit, they get half of the room, which leaves the rest for the names of further alerts.
   const count = fitting.length === began.length ? Infinity : takeFitting(began, withCause, room / 2).length;
   const explained = criticalFirst(fitting.slice(0, Math.max(1, count)));
   const causes = explained.map(withCause);
@@ -73,6 +78,6 @@ export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: 
     .trimEnd();
 }
 
-/** For a terminal or a log. */
+/** Formats a notification for a terminal or a log, without a size limit. */
 export const notificationText = (notification: Notification): string =>
   `${titleOf(notification)}\n${bodyOf(notification, { maxBytes: Infinity, escape: (text) => text })}`;

@@ -19,7 +19,9 @@ import { REBOOT_HOLD_MS } from './outage.js';
 type SafeFinding = Omit<Checked<Finding>, 'causeWithOutput'>;
 
 const HOUR_MS = 3_600_000;
-/** The hold time of problems that are normal while somebody works on the region, and need attention only if they stay. */
+/**
+ * The hold time of problems that are normal while somebody works on the region, and need attention only if they stay.
+ */
 const MAINTENANCE_HOLD_MS = 15 * 60_000;
 const UPGRADE_HOLD_MS = 6 * HOUR_MS;
 const HOLD_TIMES: Readonly<Record<string, number>> = {

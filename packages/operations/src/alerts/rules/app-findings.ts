@@ -6,7 +6,10 @@ import { cronId } from '@steppe/domain/apps/internal';
 import type { Finding } from '../../diagnosis/checks/check.js';
 import { namespacedSubject } from '../../diagnosis/subject.js';
 
-/** A failed release is an alert of its own, because it lasts until the next release and would mask other problems of its job. */
+/**
+ * A failed release is an alert of its own, because it lasts until the next release and would mask other problems of
+ * its job.
+ */
 export const RELEASE_PART = 'release';
 
 /** Finds a failed release, and cron tasks that are paused or that the servers refuse. */

@@ -12,7 +12,9 @@ const HISTORY_MS = 120 * MINUTE_MS;
 /** Further resolutions are not counted, because they would not lengthen the delay. */
 export const MAX_RESOLUTIONS: number = RESOLVE_DELAYS_MS.length - 1;
 
-/** Postpones the resolution of alerts that have resolved recently, and forgets resolved alerts that have stayed away. */
+/**
+ * Postpones the resolution of alerts that have resolved recently, and forgets resolved alerts that have stayed away.
+ */
 export function damp({ alerts, transitions }: Schedule): Schedule {
   const history = alerts.filter((tracked) => !isActive(tracked) && hasResolvedRecently(tracked));
   // The history comes last, so that a full state drops it first.

@@ -7,7 +7,10 @@ import { MAX_RESOLUTIONS } from './damp.js';
 /** Makes one attempt to notify the receiver, and resolves to whether it has succeeded. */
 export type Send = (changes: Pick<Notification, 'began' | 'ended'>) => Promise<boolean>;
 
-/** Returns the updated alerts. After a failure they are unchanged, so the next poll retries the changes that still apply. */
+/**
+ * Returns the updated alerts. After a failure they are unchanged, so the next poll retries the changes that still
+ * apply.
+ */
 export async function deliver(
   alerts: readonly TrackedAlert[],
   batch: readonly Transition[],

@@ -2,7 +2,9 @@
 import type { Transition } from '../alert.js';
 import { POLL_MS } from '../timings.js';
 
-/** How early a transition is sent if another one of the same check is due. Those of other checks come one poll early. */
+/**
+ * How early a transition is sent if another one of the same check is due. Those of other checks come one poll early.
+ */
 const SAME_CHECK_WINDOW_MS = 60_000;
 
 /** Selects the transitions that are due, and those that would follow soon. Returns none unless at least one is due. */

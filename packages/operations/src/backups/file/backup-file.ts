@@ -15,12 +15,13 @@ export interface BackupFile {
   /** The reply of `/v1/operator/backup/keys`. */
   readonly keys: unknown;
   readonly snapshot: Buffer;
-  /** The content of each must be read before the next. */
+  /** The uploads share one stream, so the content of each must be read before the next is requested. */
   readonly uploads?: AsyncIterable<BackedUpUpload> | undefined;
 }
 
 /**
- * A backup is an age file. Its plaintext is a line of JSON, followed by a snapshot. Format 2 appends uploads, each after a
+ * A backup is an age file. Its plaintext is a line of JSON, followed by a snapshot. Format 2 appends uploads, each
+ * after a
  * line of its own. Without uploads, format 1 is written, which older versions read.
  */
 export async function* encryptBackup(
@@ -41,7 +42,7 @@ export async function* encryptBackup(
   yield* await encrypter.encrypt(ReadableStream.from(plaintext()));
 }
 
-/** Holds the snapshot in memory, and streams the uploads while `use` runs. @throws an `Error` that says what is wrong with the file */
+/** Decrypts a backup. It holds the snapshot in memory, and streams the uploads while `use` runs. */
 export async function withBackupFile<T>(
   file: string,
   passphrase: string,

@@ -14,7 +14,7 @@ export interface BackupSummary extends VerifiedState {
   readonly missingUploads: readonly Upload[];
 }
 
-/** Checks all that a restore depends on. @throws an `Error` that says what is wrong with the file */
+/** Reads a backup and checks everything that a restore depends on. A rejection says what is wrong with the file. */
 export async function readBackup(file: string, passphrase: string): Promise<BackupSummary & Backup> {
   const summary = await withBackupFile(file, passphrase, async (backup) =>
     verifyUploads(backup, await verifyState(backup)),

@@ -8,7 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { encryptBackup, withBackupFile } from './backup-file.js';
 import { verifyState, verifyUploads, type BackupSummary } from './verify-backup.js';
 
-/** The file gets its name only when it has been read back. */
+/** Writes a backup of the region. The file gets its final name only after it has been read back and verified. */
 export async function writeBackup(
   file: string,
   passphrase: string,
@@ -35,7 +35,7 @@ export async function writeBackup(
   }
 }
 
-/** Leaves out those that the region has lost, which must not keep the rest from being backed up. */
+/** Skips the uploads that the region has lost, because they must not prevent the backup of everything else. */
 async function* downloadUploads(uploads: readonly Upload[], client: ApiClient): AsyncGenerator<BackedUpUpload> {
   // Most uploads are compressed already.
   const options = { headers: { 'Accept-Encoding': 'identity' } };

@@ -1,4 +1,4 @@
-// Backs up the volumes of all apps, so that none of them can hold up the others.
+// Backs up the volumes of all apps, in such a way that a slow or failing app cannot hold up the others.
 import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import {
@@ -27,39 +27,43 @@ const MAX_HOURS = 2;
 const MAX_GIB = 200;
 /** After this time, the next app starts beside one that has not ended. */
 const HEAD_START_MS = 60_000;
-const AT_ONCE = 3;
+const CONCURRENCY = 3;
 const DEPLOYMENT_WAIT = { clock, backoff: { baseMs: 1_000, maxMs: 10_000 }, maxAttempts: 90 };
 
 export interface AppsRun {
   readonly connect: () => Promise<Connect>;
   readonly open: (signal: AbortSignal) => Promise<Pick<Restic, 'store'>>;
-  /** Called with the result of each app. */
+  /** This function is called with the result of each app. */
   readonly record: (app: AppWithVolumes, change: BackupRecord) => Promise<void>;
   readonly warn: (text: string) => void;
   readonly signal: AbortSignal;
 }
 
-/** A fault of the app itself, as against one of the repository or the servers. */
+/** A failure that the app has caused, as opposed to one of the repository or the servers. */
 class AppFailure extends Error {}
 
-/** Whatever meets a deployment, a full node or a failing repository gets a second turn, alone, after the others. */
+/**
+ * An app that meets a deployment, a full node or a failing repository gets a second attempt, alone, after the others.
+ */
 export async function backUpApps(apps: readonly AppWithVolumes[], run: AppsRun): Promise<void> {
   const postponed: AppWithVolumes[] = [];
   const active = new Set<Promise<unknown>>();
   for (const app of apps) {
-    const turn: Promise<unknown> = takeTurn(app, run, 'first')
-      .then((isOver) => isOver || postponed.push(app))
-      .finally(() => active.delete(turn));
-    active.add(turn);
-    await raceDeadline({ clock, timeoutMs: HEAD_START_MS }, () => turn).catch(() => undefined);
-    if (active.size >= AT_ONCE) await Promise.race(active);
+    const backup: Promise<unknown> = attemptApp(app, run, 'first')
+      .then((isRecorded) => {
+        if (!isRecorded) postponed.push(app);
+      })
+      .finally(() => active.delete(backup));
+    active.add(backup);
+    await raceDeadline({ clock, timeoutMs: HEAD_START_MS }, () => backup).catch(() => undefined);
+    if (active.size >= CONCURRENCY) await Promise.race(active);
   }
   await Promise.all(active);
-  for (const app of postponed) await takeTurn(app, run, 'last');
+  for (const app of postponed) await attemptApp(app, run, 'last');
 }
 
-/** @returns whether it has recorded a result */
-async function takeTurn(target: AppWithVolumes, run: AppsRun, turn: 'first' | 'last'): Promise<boolean> {
+/** Resolves to whether a result was recorded. If not, the app needs another attempt. */
+async function attemptApp(target: AppWithVolumes, run: AppsRun, attempt: 'first' | 'last'): Promise<boolean> {
   const goodMs = Date.now();
   const reason = (): Error => new AppFailure(`It has taken longer than ${MAX_HOURS} hours.`);
   const limit = { clock, timeoutMs: MAX_HOURS * 3_600_000, reason, signals: [run.signal] };
@@ -68,22 +72,22 @@ async function takeTurn(target: AppWithVolumes, run: AppsRun, turn: 'first' | 'l
       const client = (await run.connect())(target.namespace);
       const check = (): Promise<void> => requireSettled(client, target.app);
       // A deployment that never ends must not leave the app without backups.
-      await (turn === 'first' ? check() : retry({ ...DEPLOYMENT_WAIT, signal }, check).catch(() => undefined));
+      await (attempt === 'first' ? check() : retry({ ...DEPLOYMENT_WAIT, signal }, check).catch(() => undefined));
       return saveApp(client, target, { ...run, signal }, await run.open(signal));
     });
     await run.record(target, { goodMs, volumes, failure: undefined, isShared: undefined });
   } catch (error) {
-    const isOwn = error instanceof AppFailure;
-    const lacksRoom = isOwn && isSteppeError(error.cause, 'APP_NO_ROOM');
-    if (turn === 'first' && (!isOwn || lacksRoom)) return false;
+    const isAppFailure = error instanceof AppFailure;
+    const lacksRoom = isAppFailure && isSteppeError(error.cause, 'APP_NO_ROOM');
+    if (attempt === 'first' && (!isAppFailure || lacksRoom)) return false;
     const remedy = lacksRoom ? 'Make room for one more instance on its node, and in its namespace. ' : '';
-    const failure = isOwn ? `Its backup has failed. ${remedy}${error.message}` : errorMessage(error);
-    await run.record(target, { failure: oneLine(failure), isShared: !isOwn });
+    const failure = isAppFailure ? `Its backup has failed. ${remedy}${error.message}` : errorMessage(error);
+    await run.record(target, { failure: oneLine(failure), isShared: !isAppFailure });
   }
   return true;
 }
 
-/** A backup takes memory that a rollout may need, and its command could meet a migration. */
+/** Rejects during a deployment, which may need the memory that a backup takes, or may be running a migration. */
 async function requireSettled(client: ApiClient, id: string): Promise<void> {
   const deployment = await unlessMissing(client.get('/v1/job/{id}/deployment', { id }));
   const step = await unlessMissing(client.get('/v1/job/{id}', { id: stepId(id) }));
@@ -99,7 +103,7 @@ export const volumeIdsOf = ({ spec, volumes = [] }: DeployedApp): Record<string,
       .map(({ Name, ID }) => [parseAppVolume(Name)?.name ?? Name, ID]),
   );
 
-/** @returns the IDs of the volumes that it has saved */
+/** Stores the volumes of an app, and returns their IDs. */
 async function saveApp(
   client: ApiClient,
   { namespace, app: name }: AppWithVolumes,
@@ -140,7 +144,7 @@ async function saveApp(
   }
 }
 
-/** The backup of an empty replacement would become the latest, and in time push out those with the data. */
+/** Refuses a replaced volume. It may be empty, and its backups would in time displace those that have the data. */
 function requireSameVolumes(
   app: DeployedApp,
   now: Readonly<Record<string, string>>,

@@ -62,7 +62,10 @@ export class BackupRun {
     });
   }
 
-  /** Makes the region's result due at once, so that a killed run is noticed. Returns which locks earlier runs may have left. */
+  /**
+   * Makes the region's result due at once, so that a killed run is noticed. Returns which locks earlier runs may have
+   * left.
+   */
   async #recordStart(previous: BackupRecord | undefined): Promise<LockContext> {
     const { log, signal } = this.#deps;
     const nowMs = Date.now();

@@ -18,7 +18,7 @@ interface BackupsTask {
   readonly signal: AbortSignal;
 }
 
-/** Makes one backup, or only tries the repository in the trial job. @returns whether it has succeeded */
+/** Makes one backup, or in the trial job only tries the repository. Resolves to whether that has succeeded. */
 export async function runBackupsTask({ job, environment, log, warn, signal }: BackupsTask): Promise<boolean> {
   const { NOMAD_UNIX_ADDR: address, NOMAD_JOB_ID: jobId = '', NOMAD_TASK_DIR: directory = '' } = environment;
   const secrets = await readStoredSecrets(createClient({ address }), job);

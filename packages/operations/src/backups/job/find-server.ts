@@ -13,7 +13,7 @@ import type { StoredSecrets } from '../stored-secrets.js';
 
 const clock = new SystemClock();
 const PROBE = { clock, timeoutMs: 10_000 };
-/** Outlasts an election. */
+/** These retries outlast an election. */
 const RETRY = { clock, backoff: { baseMs: 500, maxMs: 8_000 }, maxAttempts: 6 };
 const { NOMAD_SECRETS_DIR: directory = '', NOMAD_REGION: region = '' } = process.env;
 
@@ -21,7 +21,7 @@ export type Connect = (namespace: string) => ApiClient;
 
 /**
  * Asks the agent of the node for the present servers and CA, so that neither a move nor a rotation outdates the job.
- * @param agent - has the management token
+ * @param agent - a client of the node's agent that has the management token
  */
 export const findServer = (agent: ApiClient, secrets: StoredSecrets, signal: AbortSignal): Promise<Connect> =>
   withErrorPrefix('Found no server that answers over HTTPS: ', () =>
@@ -42,7 +42,7 @@ export const findServer = (agent: ApiClient, secrets: StoredSecrets, signal: Abo
     }),
   );
 
-/** The digest of the present CA; `undefined` if the servers cannot rotate it. */
+/** Reads the digest of the current CA. Resolves to `undefined` if the servers cannot rotate their CA. */
 const readPin = (agent: ApiClient): Promise<string | undefined> =>
   agent.get('/v1/operator/ca/rotation', {}).then(
     ({ Replaces }) => Replaces,

@@ -7,16 +7,18 @@ import { hostname } from 'node:os';
 import * as v from 'valibot';
 import type { Restic } from '../restic.js';
 
-/** As restic has it. A process renews its lock every five minutes. */
+/** restic considers a lock stale at this age. A running process renews its lock every five minutes. */
 const STALE_MS = 30 * 60_000;
-/** Until any lock is either stale, or has been renewed. */
-const PATIENCE = { clock: new SystemClock(), backoff: { baseMs: 2_000, maxMs: 60_000 }, maxAttempts: 45 };
+/** These retries last until every lock has either become stale or been renewed. */
+const LOCK_RETRY = { clock: new SystemClock(), backoff: { baseMs: 2_000, maxMs: 60_000 }, maxAttempts: 45 };
 const LOCK = v.object({ time: v.string(), exclusive: v.boolean(), hostname: v.string(), uid: v.optional(v.number()) });
 
 type Lock = v.InferOutput<typeof LOCK>;
 
 export interface LockContext {
-  /** The time between the start of a run that has not ended well and the start of this one, and the host of that run. */
+  /**
+   * The time between the start of a run that has not ended well and the start of this one, and the host of that run.
+   */
   readonly interrupted: { readonly fromMs: number; readonly untilMs: number; readonly host: string };
   readonly signal: AbortSignal;
   readonly log: (text: string) => void;
@@ -29,7 +31,10 @@ export async function listLocks(restic: Pick<Restic, 'run'>): Promise<readonly L
   return locks;
 }
 
-/** Waits until nothing keeps this run from taking such a lock. Removes locks only if all of them are abandoned. */
+/**
+ * Waits until this run can take a lock of the wanted type. Existing locks are removed only if all of them are
+ * abandoned.
+ */
 export function awaitLocks(
   restic: Pick<Restic, 'run'>,
   wanted: 'shared' | 'exclusive',
@@ -43,16 +48,18 @@ export function awaitLocks(
     Date.parse(lock.time) >= interrupted.fromMs &&
     Date.parse(lock.time) < interrupted.untilMs;
   let holder: string | undefined;
-  let errors = 0;
+  let consecutiveErrors = 0;
   // A lock can vanish while it is read, but a repository that keeps failing is not waited for.
-  return retry({ ...PATIENCE, signal, isRetryable: () => errors < 3 }, async () => {
-    errors += 1;
+  return retry({ ...LOCK_RETRY, signal, isRetryable: () => consecutiveErrors < 3 }, async () => {
+    consecutiveErrors += 1;
     const locks = await listLocks(restic);
-    errors = 0;
+    consecutiveErrors = 0;
     if (!locks.some(({ exclusive }) => exclusive || wanted === 'exclusive')) return;
     const live = locks.find((lock) => !isStale(lock) && !isOwn(lock));
-    if (live === undefined)
-      return void (await restic.run(['unlock', ...(locks.every(isStale) ? [] : ['--remove-all'])]));
+    if (live === undefined) {
+      await restic.run(['unlock', ...(locks.every(isStale) ? [] : ['--remove-all'])]);
+      return;
+    }
     const message = `restic on ${oneLine(live.hostname)} has locked the repository`;
     if (holder !== live.hostname) log(`Waiting, because ${message}.`);
     holder = live.hostname;

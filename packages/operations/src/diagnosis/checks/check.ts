@@ -19,7 +19,10 @@ export interface Finding {
   readonly subject: Subject;
   /** The cause without quoted output. Notifications send it to other services. */
   readonly cause: string;
-  /** The cause with the output of a task, plugin or other program, which may contain secrets. Only the doctor prints it. */
+  /**
+   * The cause with the output of a task, plugin or other program, which may contain secrets. Only the doctor prints
+   * it.
+   */
   readonly causeWithOutput?: string | undefined;
   readonly remedy: string;
   /** Distinguishes the problems of a check for programs. It is unset if the check's ID says enough. */

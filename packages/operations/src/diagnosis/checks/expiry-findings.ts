@@ -6,7 +6,7 @@ import type { Finding } from './check.js';
 const DAY_MS = 86_400_000;
 const WARNING_MS = 30 * DAY_MS;
 const CRITICAL_MS = 7 * DAY_MS;
-/** Of the lifetime. Renewal is due when half of it is left. */
+/** A renewal is overdue when only this fraction of the lifetime is left. It is due when half is left. */
 const OVERDUE_SHARE = 1 / 4;
 
 const REMEDIES = {
@@ -40,7 +40,7 @@ function judgeExpiry(subject: Subject, certificate: Expiring, nowMs: number): re
   }
   const cause = `${named} expires in ${formatSpan(leftMs)}, at ${timeOf(expiresMs)}`;
   if (renewsItself) {
-    // A short life is normal for it. Another agent reports an overdue renewal in its health.
+    // A short lifetime is normal for such a certificate. A remote agent reports an overdue renewal in its own health.
     const isOverdue = startsMs !== undefined && leftMs < OVERDUE_SHARE * (expiresMs - startsMs);
     return isOverdue ? [{ severity: 'warning', subject, cause, remedy: REMEDIES.renewal }] : [];
   }

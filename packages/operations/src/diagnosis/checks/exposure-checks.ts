@@ -98,7 +98,9 @@ function judgeTraffic(region: RegionFacts, { nodeId }: AgentSettings, agent: Age
   return [finding('TRAFFIC_UNENCRYPTED', agent.subject, cause)];
 }
 
-/** What public addresses expose. Agents without one report nothing. */
+/**
+ * These checks find ports and traffic that public addresses expose. An agent without such an address has no findings.
+ */
 export const EXPOSURE_CHECKS: readonly Check[] = [
   {
     id: 'security.ports',

@@ -7,7 +7,7 @@ import { isServer, type Finding } from './check.js';
 export const SYNCHRONIZE =
   'Synchronize the clock with NTP: run `timedatectl set-ntp true` on that machine, or install chrony.';
 export const MAJORITY = 'the majority of the servers';
-/** The shortest lifetime of an ACL token, by default. */
+/** An offset is critical once it reaches the default minimum lifetime of an ACL token. */
 const CRITICAL_MS = 60_000;
 
 /** The clock of the majority of the alive servers, against this machine's. It needs no leader. */

@@ -5,7 +5,7 @@ import type { Finding } from './check.js';
 
 export const SILENCE_KINDS = ['left', 'evicted', 'unfinished', 'lost-data', 'moved', 'stopped', 'hung'] as const;
 
-/** For an agent that still runs, because `leave` was interrupted. */
+/** Describes an agent that still runs because `leave` was interrupted. */
 export function leftFinding({ setup }: InstalledAgent, program: MachineFacts['program']): Omit<Finding, 'subject'> {
   const [leave, start] = ['leave', 'start'].map((command) => commandLine({ program, dir: setup?.dir }, command));
   return {
@@ -16,7 +16,7 @@ export function leftFinding({ setup }: InstalledAgent, program: MachineFacts['pr
   };
 }
 
-/** `undefined` unless the command that sets the agent up was interrupted. */
+/** Returns a finding only if the command that sets the agent up was interrupted. */
 export function unfinishedFinding(
   { setup }: InstalledAgent,
   program: MachineFacts['program'],
@@ -35,7 +35,7 @@ export function unfinishedFinding(
   };
 }
 
-/** Why the agent on this machine does not answer, with commands that this machine has. */
+/** Explains why the agent on this machine does not answer. The remedy uses only commands that this machine has. */
 export function silenceFinding(
   { role, paths, dataDir, setup, lostAddress, etcdProblem }: InstalledAgent,
   silence: string,

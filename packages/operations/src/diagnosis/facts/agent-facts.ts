@@ -15,11 +15,11 @@ export interface AgentFacts {
   readonly subject: Subject;
   readonly settings: Fact<AgentSettings>;
   readonly diagnostics: Fact<Diagnostics>;
-  /** Only for a node. */
+  /** Only a node has attributes. */
   readonly attributes?: Fact<NodeAttributes>;
-  /** Only for a node; `undefined` as a value if its version does not report them. */
+  /** Only a node has isolation gaps. The value is `undefined` if its version does not report them. */
   readonly isolation?: Fact<readonly ReportedGap[] | undefined>;
-  /** Only for a node with a public address. */
+  /** The ports of tasks are read only for a node with a public address. */
   readonly taskPorts?: Fact<readonly TaskPort[]>;
 }
 
@@ -32,7 +32,7 @@ export interface ReportedGap {
 export type NodeAttributes = Readonly<Record<string, string>>;
 
 export interface AgentSettings {
-  /** Both are empty without that role. */
+  /** The member name is empty unless the agent is a server, and the node ID is empty unless it is a client. */
   readonly memberName: string;
   readonly nodeId: string;
   readonly region: string;
@@ -44,11 +44,11 @@ export interface AgentSettings {
   readonly hasRpcTls: boolean;
   readonly isGossipOpen: boolean;
   readonly hasVault: boolean;
-  /** Empty if the agent does not report them. */
+  /** The list is empty if the agent does not report its certificates. */
   readonly certificates: readonly Expiring[];
-  /** `undefined` if the agent does not report it. */
+  /** The settings are `undefined` if the agent does not report them. */
   readonly state: StateSettings | undefined;
-  /** Their names; those from packages as `NAME@VERSION`. */
+  /** The names of the extensions. Those from packages have the form `NAME@VERSION`. */
   readonly extensions: readonly string[];
   /** Stored data without an extension on this server, such as `table quotas`. */
   readonly orphaned: readonly string[];
@@ -60,7 +60,7 @@ export interface AgentSettings {
 
 interface StateSettings {
   readonly isEncrypted: boolean;
-  /** Durations, such as `1h0m0s`. */
+  /** The interval and the age are Go durations, such as `1h0m0s`. */
   readonly backupInterval: string;
   readonly backupAge: string;
   readonly hasBackup: boolean;
@@ -70,13 +70,13 @@ interface StateSettings {
 export interface Diagnostics {
   readonly checks: readonly CheckResult[];
   readonly disks: readonly DiskSpace[];
-  /** From this machine's clock. */
+  /** The offset of the agent's clock from this machine's. */
   readonly clock: ClockOffset;
 }
 
 /** A health check that has failed, or warns. */
 export interface CheckResult {
-  /** Empty in `/v1/agent/health`, which has one result for each role. */
+  /** The name is empty for results of `/v1/agent/health`, which has one for each role. */
   readonly name: string;
   readonly isFailed: boolean;
   readonly message: string;
@@ -130,7 +130,7 @@ const DIAGNOSTICS = object({
 
 const ISOLATION = object({ IsolationGaps: v.optional(list(object({ Code: text, Detail: text }))) });
 
-/** Needs no token, and describes only the agent at the address. */
+/** Reads the health of the agent at the address, which needs no token. */
 export async function readHealth(client: ApiClient, options: RequestOptions): Promise<readonly CheckResult[]> {
   const report = await client.get('/v1/agent/health', { stale: true }, options).catch(reportIn);
   const roles = Object.values(decodeValue(HEALTH, report)).flatMap((role) => role ?? []);
@@ -203,7 +203,7 @@ export async function readDiagnostics(
   };
 }
 
-/** A request of its own, because it can take too long for a comparison of clocks. */
+/** The isolation gaps need a request of their own, because finding them takes too long for a comparison of clocks. */
 export async function readIsolation(
   client: ApiClient,
   target: AgentTarget,

@@ -1,9 +1,9 @@
-/** Something that was found out, or the reason why it was not. */
+/** A value that the doctor has collected, or the reason why it could not. */
 export type Fact<T> = { readonly value: T } | Missing;
 
 export interface Missing {
   readonly missing: string;
-  /** What to change, if the error says so. */
+  /** The remedy that the error has suggested, if any. */
   readonly advice?: string;
 }
 

@@ -19,7 +19,7 @@ interface Coded {
 export const hasCode = ({ code }: Coded, ...wanted: readonly HealthCode[]): boolean =>
   wanted.some((each) => each === code);
 
-/** Nomad's texts, after which Steppe may name the cause. */
+/** Recognizes Nomad's messages for a missing leader, which have no code. Steppe may append a cause to them. */
 export const saysNoLeader = ({ message }: Coded): boolean => /^no (cluster )?leader(:|$)/i.test(message);
 
 /** This cause has no code of its own, because monitors expect `NO_QUORUM` for it. */

@@ -17,7 +17,10 @@ export interface Installation {
 export const SYSTEM_DIRECTORY = '/etc/steppe';
 const FILE_NAMES = ['server.hcl', 'worker.hcl'];
 
-/** @param given - paths that together configure one agent, unless they are those of `init` and `join`; default: their places */
+/**
+ * Loads the given paths as one configuration, except that each file of `init` and `join` is its own. Without paths, it
+ * looks for those files.
+ */
 export function findInstallations(given: readonly string[], environment: Environment): readonly Installation[] {
   const files = given.flatMap((path) =>
     isSetUp(path) ? FILE_NAMES.map((name) => join(path, name)).filter(existsSync) : path,
@@ -46,7 +49,7 @@ const hasKeys = (directory: string, name: string): boolean =>
 export const isFromSetup = (file: string): boolean => hasKeys(dirname(file), basename(file));
 const isSetUp = (directory: string): boolean => FILE_NAMES.some((name) => hasKeys(directory, name));
 
-/** Such as `server` in `server.global.nomad`. */
+/** Returns the role as it appears in the names of certificates, such as `server.global.nomad`. */
 export const roleOf = ({ server }: AgentConfig): 'server' | 'client' => (server.enabled ? 'server' : 'client');
 
 /** Whether an error, or one of its causes, is a lack of permission. */

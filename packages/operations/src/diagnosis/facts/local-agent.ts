@@ -31,14 +31,17 @@ export function localConnection(config: AgentConfig): Partial<ConnectionOptions>
   };
 }
 
-/** Requests have no token, and must reach an agent whose certificate has expired. */
+/**
+ * These requests skip verification to reach an agent with an expired certificate. That is safe because they carry no
+ * token.
+ */
 const unverified = (config: AgentConfig): Partial<ConnectionOptions> => ({
   ...localConnection(config),
   caCert: '',
   tlsSkipVerify: true,
 });
 
-/** The version that the agent of a configuration runs; `undefined` if it does not tell. */
+/** Asks the agent of a configuration for its version. Resolves to `undefined` if the agent does not report one. */
 export async function askLocalVersion(
   paths: readonly string[],
   config: AgentConfig,

@@ -28,7 +28,7 @@ interface Caller {
 
 export interface MachineFacts {
   readonly program: DoctorProgram['name'];
-  /** Such as `22.1.0`. */
+  /** The version of Node.js, such as `22.1.0`. */
   readonly nodeVersion: string;
   readonly installations: readonly Installation[];
   /** One for each installation whose configuration was loaded. */
@@ -41,22 +41,22 @@ export interface InstalledAgent {
   readonly dataDir: string;
   /** The URL of its API. */
   readonly address: string | undefined;
-  /** `undefined` if it was configured by hand. */
+  /** This is `undefined` for an agent that was configured by hand. */
   readonly setup: SetupFacts | undefined;
   /** Its `bind_addr`, if this machine does not have that address. */
   readonly lostAddress: string | undefined;
-  /** `undefined` without TLS. */
+  /** This is `undefined` for an agent without TLS. */
   readonly tls: Fact<TlsFiles> | undefined;
   readonly secretFiles: readonly SecretFile[];
   /** Why etcd cannot be run, or `null` if it can; `undefined` if the agent needs none. */
   readonly etcdProblem: Fact<string | null> | undefined;
   readonly disks: Fact<readonly DiskSpace[]>;
-  /** `undefined` without the client role. */
+  /** This is `undefined` for an agent without the client role. */
   readonly cgroups: Cgroups | undefined;
-  /** What its directories show, as far as this user can read them. */
+  /** The gaps that the agent's directories reveal, as far as this user can read them. */
   readonly isolation?: readonly IsolationGap[] | undefined;
   readonly health: LocalAgent;
-  /** The version that it runs; `undefined` if it does not tell. */
+  /** The version that the agent runs, if it reports one. */
   readonly version?: string | undefined;
 }
 
@@ -169,7 +169,7 @@ async function findEtcdProblem(
   return program.findEtcd(server.state.etcd.program, path).then(() => null, errorMessage);
 }
 
-/** Keys, and the configuration files that contain secrets. */
+/** Lists the key files, and the configuration files that contain secrets. */
 function secretPaths({ tls, server, files }: AgentConfig): readonly string[] {
   const withSecrets = readSources(files, diskFiles).sources.filter(({ layer }) =>
     SECRET_SETTINGS.some(
@@ -190,7 +190,7 @@ function readMode(path: string): Fact<number | null> {
   }
 }
 
-/** Only reads, whereas the agent finds out by creating its cgroups. */
+/** The doctor must change nothing, so it checks permissions where the agent would try to create its cgroups. */
 function inspectCgroups({ files }: AgentConfig): Cgroups {
   const unified = join(CGROUP_ROOT, 'cgroup.controllers');
   const isUnified = existsSync(unified);

@@ -18,19 +18,21 @@ import { valueOf, type Fact, type Missing } from './fact.js';
 import { RegionReader, type AppFacts, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
 
 export interface RegionFacts {
-  /** Of the agent that was asked first, without credentials. */
+  /** The address of the agent that was asked first, without any credentials in it. */
   readonly address: string;
   readonly health: Fact<readonly CheckResult[]>;
   readonly leader: Fact<LeaderAnswer>;
   readonly servers: Fact<readonly AgentMember[]>;
   readonly autopilot: Fact<OperatorHealthReply>;
-  /** Names of the servers that count towards the quorum; read only while autopilot cannot tell, for lack of a leader. */
+  /**
+   * Names of the servers that count towards the quorum; read only while autopilot cannot tell, for lack of a leader.
+   */
   readonly voters?: readonly string[] | undefined;
   readonly nodes: Fact<readonly NodeListStub[]>;
   readonly jobs: Fact<readonly UnhealthyJob[]>;
-  /** Missing if `jobs` may cover only some namespaces. */
+  /** This fact is missing if `jobs` may cover only some namespaces. */
   readonly seesAllJobs: Fact<unknown>;
-  /** Those with fewer healthy instances than expected. */
+  /** The plugins that have fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
   readonly domains?: DomainFacts | undefined;
@@ -38,12 +40,12 @@ export interface RegionFacts {
   readonly backups?: Fact<BackupRecords>;
   /** The alive servers, and the nodes that were asked; each agent once. */
   readonly agents: readonly AgentFacts[];
-  /** Connected nodes outside the sample. */
+  /** The number of connected nodes outside the sample. */
   readonly unaskedNodes: number;
 }
 
 export const NODE_SAMPLE = 25;
-/** Well below the limit of connections from one address. */
+/** This stays well below an agent's limit on connections from one address. */
 const CONCURRENCY = 16;
 
 /** The drain's message remains after the node returns, but the node is then eligible. */
@@ -168,7 +170,10 @@ function unreachable(address: string, health: Missing): RegionFacts {
   return { address, health, ...facts, agents: [], unaskedNodes: 0 };
 }
 
-/** Those that are in trouble or may have left come first. The others stay in the order of their random IDs, so that each run asks the same ones. */
+/**
+ * Nodes that are initializing or may have left come first. The others keep their order, so that each run samples the
+ * same ones.
+ */
 const connectedNodes = (nodes: readonly NodeListStub[]): readonly NodeListStub[] => [
   ...nodes.filter(({ Status }) => Status === 'initializing'),
   ...nodes.filter(({ Status }) => Status === 'ready').toSorted((a, b) => Number(hasLeft(b)) - Number(hasLeft(a))),

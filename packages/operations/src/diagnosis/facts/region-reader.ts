@@ -49,7 +49,7 @@ export interface UnhealthyJob {
 export type AbsentVolume = v.InferOutput<typeof VOLUME>;
 
 export interface LeaderAnswer {
-  /** Empty if the server that answered knows no leader. */
+  /** The address is empty if the server that answered knows no leader. */
   readonly address: string;
   /** The clock of the agent at the address against this machine's, to within a second. */
   readonly clock: ClockOffset | undefined;
@@ -65,10 +65,10 @@ export interface AppFacts {
 
 export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
 export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
-const APPS_AT_ONCE = 8;
+const APP_CONCURRENCY = 8;
 const PAGE_SIZE = 1_000;
-const PLUGINS_AT_ONCE = 4;
-/** No region has it, so only a rule for all namespaces allows it. */
+const PLUGIN_CONCURRENCY = 4;
+/** No region has this namespace, so only a rule for all namespaces gives access to it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
 const { text } = untrusted;
@@ -138,7 +138,7 @@ export class RegionReader {
     });
   }
 
-  /** The servers that have not left. @param region - default: that of the server that answers */
+  /** Lists the servers that have not left. An empty `region` means the region of the server that answers. */
   servers(region: string): Promise<Fact<readonly AgentMember[]>> {
     return this.read('node:read', async (options) => {
       const { Members, ServerRegion } = await this.client.get('/v1/agent/members', { stale: true }, options);
@@ -146,7 +146,7 @@ export class RegionReader {
     });
   }
 
-  /** The only list of voters that needs no leader. */
+  /** Reads the Raft configuration, which is the only list of voters that needs no leader. */
   peers(): Promise<Fact<readonly RaftServer[]>> {
     return this.read('the type management', async (options) => {
       const { Servers } = await this.client.get('/v1/operator/raft/configuration', { stale: true }, options);
@@ -177,7 +177,7 @@ export class RegionReader {
     return collectDomainFacts(this.client, this.deadline);
   }
 
-  /** Those that are not stopped. */
+  /** Reads the apps that are not stopped. */
   async apps(): Promise<Fact<readonly AppFacts[]>> {
     const jobs = await this.#fetchPages('list-jobs', (page, options) =>
       this.client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
@@ -185,7 +185,7 @@ export class RegionReader {
     if ('missing' in jobs) return jobs;
     // A job that was copied from an app has its helper too, whatever its type or ID.
     const apps = jobs.value.filter((job) => !job.Stop && (hasAppMark(marksOf(job)) || namesBuildRules(marksOf(job))));
-    const value = await mapLimit(apps, APPS_AT_ONCE, async (app): Promise<AppFacts> => {
+    const value = await mapLimit(apps, APP_CONCURRENCY, async (app): Promise<AppFacts> => {
       const key = { namespace: app.Namespace, id: app.ID };
       const isFaulty = await this.read('read-job', async (options) => {
         const job = await unlessMissing(this.client.get('/v1/job/{id}', { ...key, stale: true }, options));
@@ -217,7 +217,7 @@ export class RegionReader {
       const degraded = (await this.client.get('/v1/plugins', { type: 'csi', stale: true }, options)).filter(
         (each) => each.NodesHealthy < each.NodesExpected || each.ControllersHealthy < each.ControllersExpected,
       );
-      const plugins = await mapLimit(degraded, PLUGINS_AT_ONCE, ({ ID: id }) =>
+      const plugins = await mapLimit(degraded, PLUGIN_CONCURRENCY, ({ ID: id }) =>
         this.client.get('/v1/plugin/csi/{id}', { id, stale: true }, options).catch((error: unknown) => {
           // Its last instance has stopped since it was listed.
           if (error instanceof UnexpectedResponse && error.status === 404) return undefined;
@@ -238,7 +238,8 @@ export class RegionReader {
     const settings = await this.read('agent:read', (options) => readSettings(this.client, target, options));
     if ('missing' in settings) return { settings, diagnostics: settings };
     const { nodeId, publicAddresses } = settings.value;
-    // Second, so that its round trip, which limits the precision of the clock, has no handshake.
+    // The diagnostics are read on the open connection, because a TLS handshake would make the clock's offset less
+    // precise.
     return {
       settings,
       diagnostics: await this.read('agent:read', (options) => readDiagnostics(this.client, target, options)),
@@ -298,7 +299,7 @@ export class RegionReader {
     );
   }
 
-  /** `undefined` if the token is valid. */
+  /** Explains why the token is unusable. Resolves to `undefined` if it is valid. */
   async #checkToken(): Promise<string | undefined> {
     if (!this.client.hasToken) return NO_TOKEN;
     const isValid = await this.deadline.attempt((options) =>

@@ -4,7 +4,7 @@ import { isIngress, privateLabels, servicesOfGroup } from '@steppe/domain/intern
 
 /** A port of a running allocation. */
 export interface TaskPort {
-  /** As `NAMESPACE/ID`. */
+  /** The job has the form `NAMESPACE/ID`. */
   readonly job: string;
   readonly isOfIngress: boolean;
   readonly label: string;

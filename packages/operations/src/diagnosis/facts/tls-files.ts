@@ -17,7 +17,7 @@ export interface Expiring {
   readonly kind: 'certificate' | 'CA';
   readonly file: string;
   readonly expiresMs: number;
-  /** Unknown for other agents. */
+  /** The start is known only for the files on this machine. */
   readonly startsMs?: number;
   readonly renewsItself: boolean;
 }
