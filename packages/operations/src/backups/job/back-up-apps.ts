@@ -48,12 +48,11 @@ class AppFailure extends Error {}
 export async function backUpApps(apps: readonly AppWithVolumes[], run: AppsRun): Promise<void> {
   const postponed: AppWithVolumes[] = [];
   const active = new Set<Promise<unknown>>();
+  const attemptOrPostpone = async (app: AppWithVolumes): Promise<void> => {
+    if (!(await attemptApp(app, run, 'first'))) postponed.push(app);
+  };
   for (const app of apps) {
-    const backup: Promise<unknown> = attemptApp(app, run, 'first')
-      .then((isRecorded) => {
-        if (!isRecorded) postponed.push(app);
-      })
-      .finally(() => active.delete(backup));
+    const backup: Promise<unknown> = attemptOrPostpone(app).finally(() => active.delete(backup));
     active.add(backup);
     await raceDeadline({ clock, timeoutMs: HEAD_START_MS }, () => backup).catch(() => undefined);
     if (active.size >= CONCURRENCY) await Promise.race(active);
