@@ -75,7 +75,7 @@ function readInner(
     const name = label === undefined ? key : `${key} ${goQuote(labels[0] ?? '')}`;
     const read = readBlock(item, rule, name);
     const named = label === undefined ? read : { ...read, [label]: labels[0] };
-    if (isList === true) block[json] = [...((block[json] as readonly JsonBlock[] | undefined) ?? []), named];
+    if (isList === true) block[json] = [block[json] ?? [], named].flat();
     else if (json in block) throw syntaxError(at, `${goQuote(key)} of ${where} is given twice`);
     else block[json] = named;
   }

@@ -1,7 +1,7 @@
 import { CSI_VOLUME_SPEC_WIRE, type CsiVolumeSpec } from '@steppe/domain/csi/internal';
 import { parseHcl1, type Hcl1Object } from '@steppe/hcl';
 import { syntaxError, type Hcl1SyntaxDetail } from '@steppe/hcl/internal';
-import { goQuote, isSteppeError } from '@steppe/values';
+import { goQuote, isSteppeError, type SteppeError } from '@steppe/values';
 import { readBlock, type BlockRule, type JsonBlock } from './block-reader.js';
 import { textKey, VOLUME_RULE } from './volume-rule.js';
 
@@ -85,10 +85,12 @@ function parseWithoutExcerpts(source: string): Hcl1Object {
   try {
     return parseHcl1(source);
   } catch (error) {
-    if (!isSteppeError(error, 'HCL_SYNTAX')) throw error;
-    const { at, problem } = error.detail as Hcl1SyntaxDetail;
+    if (!isSyntaxError(error)) throw error;
+    const { at, problem } = error.detail;
     if (problem.startsWith('Unknown token')) throw syntaxError(at, 'expected a value; strings need double quotes');
     if (problem.startsWith("key '")) throw syntaxError(at, "expected '=' or '{' after a key");
     throw error;
   }
 }
+
+const isSyntaxError = (error: unknown): error is SteppeError<Hcl1SyntaxDetail> => isSteppeError(error, 'HCL_SYNTAX');

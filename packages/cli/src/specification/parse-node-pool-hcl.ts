@@ -30,7 +30,7 @@ const FILE_RULE: BlockRule = {
 /** Reads a `node_pool "<name>"` block. @throws HCL_SYNTAX with line and column, also if there is not exactly one */
 export function parseNodePoolHcl(source: string): NodePool {
   const { Pools = [] } = readBlock(parseHcl1(source), FILE_RULE, 'the file');
-  const [pool, second] = Pools as readonly unknown[];
+  const [pool, second] = [Pools].flat();
   if (pool === undefined || second !== undefined) {
     throw syntaxError({ line: 1, column: 1 }, "there must be one 'node_pool' block");
   }

@@ -32,9 +32,10 @@ function start(file = join(createTempDirectory(), 'orders.json')) {
       prepare: () => Promise.resolve(''),
       acme: {
         open: () => (world.isDown ? Promise.reject(new Error('down')) : Promise.resolve({} as never)),
-        order: (_, host) => (
-          ordered.push(host), world.pair ? Promise.resolve(world.pair) : Promise.reject(new Error('no'))
-        ),
+        order: (_, host) => {
+          ordered.push(host);
+          return world.pair ? Promise.resolve(world.pair) : Promise.reject(new Error('refused'));
+        },
       },
       lookUp: (host) => (host.endsWith('a') ? new Promise(() => undefined) : Promise.resolve([world])),
       onIssued: () => undefined,
@@ -79,6 +80,10 @@ test('a renewal begins when it is due, and one that is due on arrival does not r
   const { clock, world, ordered, issuer } = start();
   world.pair = await createKeyPair('old.b', clock.now(), 600_000);
   const demands = [needOf('old.b', { isRenewal: true, dueMs: clock.now() + 80_000, untilMs: clock.now() + 120_000 })];
-  const after = async (ms: number) => (issuer.setDemands(demands, QUOTAS), await clock.advance(ms), ordered.length);
+  const after = async (ms: number) => {
+    issuer.setDemands(demands, QUOTAS);
+    await clock.advance(ms);
+    return ordered.length;
+  };
   expect([await after(75_000), await after(10_000), await after(200_000), await after(100_000)]).toEqual([0, 1, 1, 2]);
 });

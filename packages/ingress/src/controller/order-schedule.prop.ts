@@ -66,9 +66,10 @@ test('a name that keeps failing is ordered once a day, and at once when it leads
   const schedule = new OrderSchedule([]);
   const minutes = minutesOf(4_300, (minute) => drain(schedule, needsOf('a', 1), minute).length > 0);
   expect(minutes).toEqual([0, 1, 5, 21, 85, 341, 1_365, 2_805, 4_245]);
-  const after = (addresses: string[]) => (
-    schedule.noticeAddresses('0.a', addresses), drain(schedule, needsOf('a', 1), 4_300)
-  );
+  const after = (addresses: string[]) => {
+    schedule.noticeAddresses('0.a', addresses);
+    return drain(schedule, needsOf('a', 1), 4_300);
+  };
   expect([[], [], ['192.0.2.1']].map(after)).toEqual([[], [], ['0.a']]);
 });
 
