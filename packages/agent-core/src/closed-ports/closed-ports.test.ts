@@ -121,6 +121,14 @@ test('the ports stay closed while the agent is stopped, unless no later agent co
   }
 });
 
+test('a restart does not open the ports, even if the new agent cannot write the rules', async () => {
+  const { tables, nft, startAgent } = createMachine();
+  await (await startAgent()).ports.stop();
+  nft.isBroken = true;
+  await startAgent();
+  expect(tables.size).toBe(1);
+});
+
 test('a guest keeps its admission for the whole time, and a node loses its own with its place in the region', async () => {
   const { clock, tables, startAgent } = createMachine();
   const { ports } = await startAgent();

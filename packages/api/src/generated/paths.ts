@@ -2150,8 +2150,7 @@ export interface JobEvaluateRequest {
 export interface JobHealth {
   AllocID?: string;
   Cause?: {
-    /** The kind of the problem, such as `exit`, `oom`, `check` or `placement`. */
-    Kind: string;
+    /** The kind of the problem, such as `exit`, `oom`, `check` or `placement`. */ Kind: string;
     /** The message that `Reason` quotes, if any. It may contain secrets. */
     Output: string;
     /** `Reason` without quoted output. */

@@ -108,7 +108,7 @@ export function savedFor(address: string, environment: CliIo['environment']): Sa
       saved === undefined ? [] : [saved.address, ...(saved.servers ?? []), ...Object.values(saved.outerServers ?? {})];
     return known.some((each) => new URL(each).href === new URL(address).href) ? saved : undefined;
   } catch {
-    // A damaged file is ignored, because a user who passes an address does not depend on it.
+    // A corrupt file is ignored, because a user who passes an address does not depend on it.
     return undefined;
   }
 }

@@ -69,7 +69,7 @@ export class FileAllocStore implements AllocStore {
     const [allocation, job] = [this.#encode(record.allocation), this.#encode(record.job)];
     const text = encodeJson({ format: FORMAT, ...record, allocation, job });
     // A starting task saves an unchanged record only to wait for earlier saves, so the write can be skipped. The file
-    // is read first, so that a save still repairs a damaged one.
+    // is read first, so that a save still repairs a corrupt one.
     if (this.#flushed.get(id) === text.length && hasContent(file, text)) return;
     this.#flushed.delete(id);
     // Each task start waits for several of these writes, and blocks on this disk anyway.

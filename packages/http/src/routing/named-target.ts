@@ -107,7 +107,7 @@ export function callWithParameter(
 export const PASS_ON_PREFIX = '/v1/agent/pass-on';
 
 /** A copy of a call with another path and query. */
-export const callTo = (call: ApiCall, url: string): ApiCall => ({
+const callTo = (call: ApiCall, url: string): ApiCall => ({
   id: call.id,
   method: call.method,
   url,

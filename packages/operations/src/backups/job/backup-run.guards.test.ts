@@ -115,6 +115,22 @@ test.each<[string, Partial<Scene>, number]>([
   expect(region).toMatchObject({ ...previous, goodMs, failure: expect.stringContaining(text) });
 });
 
+test('the lock that an interrupted run has left does not prevent retention', async () => {
+  const lock = {
+    time: new Date(Date.now() - 1_000).toJSON(),
+    exclusive: false,
+    hostname: 'old',
+    uid: process.getuid?.(),
+  };
+  const run = await runBackup({ previous: { lockedSinceMs: 7, lockedBy: 'old' }, locks: [lock] });
+  expect([run.isSuccess, run.events]).toEqual([true, ['retain --keep-daily=9']]);
+});
+
+test('an app gets the failure of the repository into its record', async () => {
+  const { recordOf } = await runBackup({ failing: 'open', apps: { shop: {} } });
+  expect(recordOf('shop')?.failure).toContain('outside the app');
+});
+
 test('a run waits for an earlier one, whose unfinished snapshots its retention would delete', async () => {
   expect((await runBackup({ earlierPolls: 2 })).events).toEqual(['wait', 'wait', 'retain --keep-daily=9']);
 });
