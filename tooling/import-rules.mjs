@@ -35,6 +35,7 @@ const CONTAINER_USERS = [
   /^packages\/extension\//,
   // A resource keeps its module in its own directory.
   /^packages\/region-api\/src\/(?:.*module|resources?)\.ts$/,
+  /^packages\/agent-core\/src\/agent-api\/(?:.*module|resource)\.ts$/,
 ];
 
 const IMPORTS = [

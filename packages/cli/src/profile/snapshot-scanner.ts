@@ -60,7 +60,8 @@ export class SnapshotScanner {
     if (field !== 0 || [...table.values()].some(({ length }) => length !== row)) {
       throw new Error('it is damaged: its content does not match its head');
     }
-    return Object.fromEntries(table) as { [Name in Field]: Column };
+    // oxlint-disable-next-line steppe-imports/api-types -- the table has a column for each wanted field, and is no reply of the API
+    return Object.fromEntries(table) as Record<Field, Column>;
   }
 
   /** Reads the rest of an array of strings. Wanted ones are shortened and keep their escapes; the others are empty. */

@@ -260,3 +260,4 @@ export { anyMap, textList, textMap, unixNanoseconds, wireSchema } from '../wire/
 export { hostNetworkProblems } from '../job/checks/host-network.js';
 export { parseDuration } from '../job/document/durations.js';
 export { parseStorageSize } from '../values/byte-size.js';
+export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';

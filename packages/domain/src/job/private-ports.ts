@@ -1,6 +1,5 @@
-import { enablesTraefik } from './ingress.js';
 import { isAppService } from '../apps/app-marks.js';
-import { isRouteTag, servicesOfGroup } from './ingress.js';
+import { enablesTraefik, isRouteTag, servicesOfGroup } from './ingress.js';
 import type { Job } from './job.js';
 import type { TaskGroup } from './task-group.js';
 

@@ -6,8 +6,7 @@ import { digest, type Alert, type TrackedAlert } from './alert.js';
 
 /**
  * The quota of each owner shrinks as the state fills. The second tier keeps room for owners with few alerts, and the
- * room
- * beyond it is reserved for overflow alerts.
+ * room beyond it is reserved for overflow alerts.
  */
 const TIERS = [
   { belowTotal: 200, perOwner: 120 },

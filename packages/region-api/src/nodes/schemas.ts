@@ -1,4 +1,12 @@
-import { computed, described, encoderOf, field, NODE_JSON, NODE_STUB_JSON } from '@steppe/domain/internal';
+import {
+  EXPOSURE_KINDS,
+  computed,
+  described,
+  encoderOf,
+  field,
+  NODE_JSON,
+  NODE_STUB_JSON,
+} from '@steppe/domain/internal';
 import {
   FLAG,
   INTEGER,
@@ -14,7 +22,7 @@ import {
 } from '@steppe/http/schema';
 import type { NodeChange } from '@steppe/region';
 import type { EvictionReport } from '@steppe/region/internal';
-import { EXPOSURE_KINDS, type Exposure } from '@steppe/state/internal';
+import type { Exposure } from '@steppe/state/internal';
 
 export const NODE_STUB: JsonSchema = NODE_STUB_JSON;
 export const NODE: JsonSchema = NODE_JSON;

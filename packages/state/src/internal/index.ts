@@ -83,4 +83,3 @@ export { SIGNING_KEYS } from '../tables/signing-keys.js';
 export { variableKey, VARIABLES } from '../tables/variables.js';
 export type { VariableRow } from '../tables/variables.js';
 export { HOST_VOLUMES, VOLUME_CLAIMS } from '../tables/volumes.js';
-export { EXPOSURE_KINDS } from '../tables/exposure-kinds.js';

@@ -1,9 +1,9 @@
+import { EXPOSURE_KINDS } from '@steppe/domain/internal';
 import { fields, list, type Infer } from '@steppe/domain/schema/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineRenamedTable } from '../table/renamed-table.js';
 import type { RowIndexes } from '../table/table.js';
-import { EXPOSURE_KINDS } from './exposure-kinds.js';
 
 const EXPOSURE = fields({
   kind: v.picklist(EXPOSURE_KINDS),

@@ -56,7 +56,7 @@ export class LogHandlers implements HandlersOf<typeof LOGS_API> {
     });
   }
 
-  async setLevel(request: ApiRequest<unknown>): Promise<Reply> {
+  async setLevel(request: ApiRequest): Promise<Reply> {
     const { log, logger } = this.#deps;
     const { loggerName, level, ttlMs } = await CHANGE_BODY.read(request);
     if (level === undefined) log.hub.clearLoggerLevel(loggerName);

@@ -21,7 +21,7 @@ export class ProfileHandlers implements HandlersOf<typeof PROFILES_API> {
     return profileReply(await this.#capture(parameters, signal));
   }
 
-  heapSnapshot({ signal }: ApiRequest<unknown>): Promise<Reply> {
+  heapSnapshot({ signal }: ApiRequest): Promise<Reply> {
     return snapshotReply(this.#deps, signal);
   }
 

@@ -14,8 +14,7 @@ const APP_DUE_MS = 4 * 3_600_000;
 /**
  * Updates the records of all apps at the start of a run, and deletes those of apps without volumes. This precedes the
  * backup of the region, so that a restored region knows which volumes the backups of its apps came from.
- * @returns the apps in the order of their backups: round-robin by namespace, with those that failed last time at the
- * end
+ * @returns the apps in the order of their backups: round-robin by namespace, and the last run's failures at the end
  */
 export async function prepareApps(
   records: readonly OwnedRecord[],

@@ -1,14 +1,13 @@
 import { compileAcl, parsePolicy, type Acl, type WorkloadIdentity } from '@steppe/acl';
 import { policiesOfWorkload } from '@steppe/acl/internal';
 import type { AclPolicy, Task } from '@steppe/domain';
-import { API_AUDIENCE, DEFAULT_VAULT_IDENTITY, identitiesOf } from '@steppe/domain/internal';
+import { EXPOSURE_KINDS, API_AUDIENCE, DEFAULT_VAULT_IDENTITY, identitiesOf } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import {
   ACL_POLICIES,
   ALLOCATIONS,
   CSI_VOLUMES,
   csiVolumeKey,
-  EXPOSURE_KINDS,
   HOST_VOLUMES,
   NODES,
   variableKey,
