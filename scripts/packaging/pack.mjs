@@ -81,11 +81,11 @@ function publishedManifest(manifest, changes, version) {
 /** Tells tools that do not know `exports` where the entries are: old versions of TypeScript and of bundlers. */
 function withoutExports(exports) {
   const entries = Object.entries(exports).filter(([, entry]) => typeof entry === 'object');
-  const { require: main } = exports['.'];
+  // A package with only internal entries has no main one.
+  const main = exports['.']?.require;
   const others = entries.filter(([name]) => name !== '.');
   return {
-    main: main.default,
-    types: main.types,
+    ...(main && { main: main.default, types: main.types }),
     ...(others.length > 0 && {
       typesVersions: { '*': Object.fromEntries(others.map(([name, { require }]) => [name.slice(2), [require.types]])) },
     }),
