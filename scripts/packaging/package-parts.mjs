@@ -9,7 +9,7 @@ const PACKAGES = fileURLToPath(new URL('../../packages', import.meta.url));
 
 /** A name belongs to the first part that matches its source file. Without one, it is imported as the source says. */
 const PARTS = {
-  domain: { ids: /^(values\/uuid|apps\/own-namespaces)/, model: /./ },
+  domain: { ids: /^(values\/(secret-digest|uuid)|apps\/own-namespaces)/, model: /./ },
   hcl: { hcl1: /^hcl1\// },
   runtime: {
     core: /^(clock|contribution|logger|metrics|waiting|http\/http-handler)/,
@@ -18,7 +18,6 @@ const PARTS = {
   },
   values: {
     core: /^(errors|json|loading|options|secret|text|time|types|addresses\/host-port)/,
-    digest: /^digest/,
     patterns: /^(cache|pattern)/,
   },
 };

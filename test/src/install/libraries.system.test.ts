@@ -51,7 +51,7 @@ test.each([...LIBRARIES, 'scheduler/pool'])(
   async (name) => {
     const output = await project.run(process.execPath, join(root, 'scripts/loaded-files.mjs'), `@steppe/${name}`);
     const files = output.match(/^file:.*\/node_modules\/.*/gm)!;
-    expect(files.length).toBeLessThanOrEqual(31);
+    expect(files.length).toBeLessThanOrEqual(30);
     expect(files.filter((file) => /\/(re2js|yaml|bcryptjs|picomatch|inversify)\b/.test(file))).toEqual([]);
     const code = files.map((file) => readFileSync(new URL(file), 'utf8')).join('');
     expect(/var STANDARD_FUNCTIONS =|function parseJobFile\(/.test(code)).toBe(name === 'domain');

@@ -15,8 +15,8 @@ import { hashPolicy, hashRole, hashToken, policySetKey } from './content-hash.js
 import { makeOneTimeToken, redeemOneTimeToken } from './one-time-tokens.js';
 import { preparePolicy } from './policies.js';
 import { prepareRole, type RoleContext } from './roles.js';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import { Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { newAclId } from './acl-id.js';
 import { isExpired, prepareToken, type TokenContext } from './tokens.js';
 

@@ -1,11 +1,11 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { secretDigest } from '@steppe/domain/internal';
 import { silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
 import { DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, serversUnreachable, tokenExpired, tokenNotFound } from '../errors.js';
 import type { AclToken } from '@steppe/domain';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
 import { ClientTokenResolver, type AclRemote } from './client-token-resolver.js';
 

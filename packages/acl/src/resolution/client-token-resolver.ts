@@ -1,6 +1,7 @@
 import { isUuid, type AclPolicy, type AclRole, type AclToken } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
-import { LRUCache, secretDigest } from '@steppe/values/internal';
+import { LRUCache } from '@steppe/values/internal';
 import { hash } from 'node:crypto';
 import { MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { tokenExpired, tokenNotFound, type AclErrorDetail } from '../errors.js';

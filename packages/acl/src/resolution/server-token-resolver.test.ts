@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, test } from '@jest/globals';
+import { secretDigest } from '@steppe/domain/internal';
 import { SimClock } from '@steppe/runtime/simulation';
 import { DENY_ALL_ACL, DISABLED_ACL, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { idOf, MemoryAclSource } from '../testing/acl-fixtures.js';
 import { callerLabel, type ResolvedCaller } from './caller.js';
 import { ServerTokenResolver } from './server-token-resolver.js';

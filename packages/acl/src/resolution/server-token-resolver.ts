@@ -1,10 +1,10 @@
 import { isUuid, type AclPolicy, type AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { Acl } from '../decision/acl.js';
 import { clientAcl, MANAGEMENT_ACL } from '../decision/special-acls.js';
 import { permissionDenied, tokenExpired } from '../errors.js';
 import { msToNanoseconds, type Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { isExpired } from '../objects/tokens.js';
 import {
   ANONYMOUS_TOKEN,

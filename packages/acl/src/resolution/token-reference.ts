@@ -1,5 +1,5 @@
+import { secretDigest } from '@steppe/domain/internal';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 
 const PREFIX = 'steppe-token-reference-';
 

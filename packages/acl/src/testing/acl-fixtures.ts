@@ -7,8 +7,8 @@ import {
   type AclToken,
 } from '@steppe/domain';
 import type { AclSource, NodeIdentity } from '../resolution/server-token-resolver.js';
+import { secretDigest } from '@steppe/domain/internal';
 import type { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 
 /** A well-formed secret or id that repeats one digit. */
 export const idOf = (digit: string): string => '8-4-4-4-12'.replace(/\d+/g, (length) => digit.repeat(Number(length)));

@@ -1,53 +1,28 @@
-import type { ApiClient } from '@steppe/api';
-import { statusOf, unlessMissing } from '@steppe/api/internal';
+import { listHelper, listProgram, readBackupRecord } from '@steppe/apps/internal';
 import {
-  ensureNamespace,
-  listHelper,
-  listProgram,
-  readBackupRecord,
-  registerJob,
-  requireRoom,
-  runsProgram,
-  runTrial,
-  sendProgram,
-  withSource,
-} from '@steppe/apps/internal';
-import {
-  BACKUPS_JOB,
-  backupsJob,
   checkRepository,
   chooseNode,
-  createJobToken,
   DEFAULT_SETTINGS,
-  deleteJobTokens,
-  listJobTokens,
+  installBackups,
   nextRunMs,
   readSettings,
   readStoredSecrets,
   REGION_RECORD,
-  secretsVariable,
   setDueTime,
-  stopRuns,
-  storeSecrets,
-  TRIAL_JOB,
-  trialJob,
   variablesIn,
-  type BackupSettings,
   type Repository,
-  type StoredSecrets,
 } from '@steppe/operations/backups/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { isAbsolute } from 'node:path';
-import { eventPrinter } from '../app/event-printer.js';
 import { PASSPHRASE_VARIABLE, readPassphrase } from '../backup/passphrase.js';
 import { formatUpcoming } from '../format/time.js';
 import { serversOf } from '../machine/addresses.js';
 import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, defineCommand, UsageError } from '../shared/command.js';
-import { untilInterrupted } from '../shared/until-interrupted.js';
+import { createInstallSession } from '../shared/install-session.js';
 import { runNow } from './backups-run.js';
 import { openSession, type BackupsSession } from './backups-session.js';
 
@@ -105,7 +80,16 @@ export const backupsEnable = defineCommand({
     const isSameNode = earlier?.nodeId === node.ID;
 
     const nodeName = `the node ${oneLine(node.Name)} (${node.ID.slice(0, 8)})`;
-    await installJob(session, { settings, repository, stored, isSameNode, nodeName });
+    const installation = {
+      files: listBackupsProgram(),
+      caller: session.caller,
+      settings,
+      repository,
+      stored,
+      isSameNode,
+      nodeName,
+    };
+    await installBackups(createInstallSession(client, io), installation);
     const record = await readBackupRecord(client, REGION_RECORD);
     const dueMs = nextRunMs(settings) ?? 0;
     await setDueTime(session, dueMs);
@@ -121,58 +105,6 @@ export const backupsEnable = defineCommand({
   },
 });
 
-interface Installation {
-  readonly settings: BackupSettings;
-  readonly repository: Repository;
-  /** The secrets that the job has used so far. */
-  readonly stored: StoredSecrets | undefined;
-  readonly isSameNode: boolean;
-  readonly nodeName: string;
-}
-
-/** Tries the repository from the chosen node. Only if that succeeds, it stores the secrets and registers the job. */
-async function installJob(
-  session: BackupsSession,
-  { settings, repository, stored, isSameNode, nodeName }: Installation,
-): Promise<void> {
-  const { client, io, caller } = session;
-  await ensureNamespace(client, BACKUPS_JOB.namespace, 'The job of `steppe backups`').catch((cause: unknown) => {
-    throw cause instanceof Error && statusOf(cause.cause) === 400
-      ? new Error('Upgrade the servers first. They do not know the namespace of the backups.', { cause })
-      : cause;
-  });
-  const program = await sendProgram(client, listJobProgram());
-  const trial = withSource(trialJob(settings, program));
-  await requireRoom(client, trial.Job);
-
-  // A new node gets a new token, because the earlier node has had the old one, and may be in other hands by now.
-  const keepsToken =
-    isSameNode && stored !== undefined && (await listJobTokens(client)).includes(stored.token.accessor);
-  const ca = (await client.get('/v1/join/ca').catch(() => undefined))?.CA ?? stored?.ca ?? '';
-  const secrets = { repository, ca, token: keepsToken ? stored.token : await createJobToken(client) };
-  try {
-    io.writeOut(`Trying ${repository.url} from ${nodeName}\n`);
-    await tryOnNode(session, trial, secrets);
-    await storeSecrets(client, BACKUPS_JOB.id, secrets);
-  } finally {
-    await deleteJobTokens(client, [caller, (await readStoredSecrets(client))?.token.accessor]);
-  }
-
-  await client.put('/v1/jobs', {}, withSource(backupsJob(settings, program)));
-  // A run that waits for a lost node would hold up all later runs.
-  if (!isSameNode) await stopRuns(client);
-}
-
-/** Updates the job to the program of this version, if it has another. A run that has started is not interrupted. */
-export async function renewBackups(client: ApiClient, io: CliIo): Promise<void> {
-  const [settings, job] = [await readSettings(client), await unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB))];
-  if (settings === undefined || job?.Stop !== false) return;
-  const program = await sendProgram(client, listJobProgram());
-  if (runsProgram(job, program)) return;
-  io.writeOut('==> Renewing the job of the backups\n');
-  await registerJob(client, withSource(backupsJob(settings, program)), job.JobModifyIndex);
-}
-
 /** A restore hands the oldest management token to the operator, which may be that of the job. */
 export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierToken: string | undefined): string {
   const token =
@@ -183,7 +115,7 @@ export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierT
 }
 
 /** The job runs the helper of apps to read their volumes. Outside of a bundle, that is among its dependencies. */
-function listJobProgram(): ReturnType<typeof listProgram> {
+export function listBackupsProgram(): ReturnType<typeof listProgram> {
   const [own, helper] = [listProgram(BACKUPS_PROGRAM), listHelper()];
   return own.module.endsWith('.mjs') ? { ...own, entries: [...helper.entries, ...own.entries] } : own;
 }
@@ -225,23 +157,4 @@ async function repositoryFor(
   checkRepository({ url, credentials });
   const isKept = same !== undefined && file === undefined && !environment[PASSPHRASE_VARIABLE];
   return { url, credentials, passphrase: isKept ? same.passphrase : await readPassphrase(file, io, 'encrypt') };
-}
-
-/** The trial has a variable of its own, so that a refusal leaves the working settings alone. */
-async function tryOnNode(
-  { client, io }: BackupsSession,
-  job: ReturnType<typeof withSource>,
-  secrets: StoredSecrets,
-): Promise<void> {
-  try {
-    await storeSecrets(client, TRIAL_JOB, secrets);
-    const trial = await untilInterrupted(io, (signal) =>
-      runTrial({ client, report: eventPrinter(io), signal }, job, () => undefined),
-    );
-    if (trial === undefined) throw new Error('Nothing was changed, because the trial has not run.');
-    if (trial.failure !== undefined)
-      throw new Error(`Nothing was changed. ${oneLine(trial.output.trim() || trial.failure)}`);
-  } finally {
-    await client.delete('/v1/var/{path}', secretsVariable(TRIAL_JOB));
-  }
 }

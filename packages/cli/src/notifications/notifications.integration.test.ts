@@ -3,7 +3,7 @@ import type { ApiClient, Job, JobInput } from '@steppe/api';
 import { JobState, NOTIFICATIONS, readSettings, writeSettings } from '@steppe/operations/alerts/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { Shop } from '../testing/shop.js';
-import { WATCHER_PROGRAM } from './try-delivery.js';
+import { WATCHER_PROGRAM } from './watcher-program.js';
 
 const ENABLE = 'notifications enable -webhook=https://hook.example/sesame';
 const OWN = { id: NOTIFICATIONS, namespace: NOTIFICATIONS };

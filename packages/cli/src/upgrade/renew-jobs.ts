@@ -4,17 +4,18 @@ import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
 import { hasFaultyHelper, readAppState, renewIngress, requireDerivable, unlessWithoutAcl } from '@steppe/apps/internal';
 import { isAppService, marksOf } from '@steppe/domain/apps/internal';
-import { NOTIFICATIONS } from '@steppe/operations/alerts/internal';
-import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
+import { NOTIFICATIONS, renewWatcher } from '@steppe/operations/alerts/internal';
+import { BACKUPS_JOB, renewBackups } from '@steppe/operations/backups/internal';
 import { findInstallations, localConnection } from '@steppe/operations/diagnosis/internal';
 import type { Layout } from '@steppe/setup/internal';
 import { errorMessage, type FlagValues } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { readFile } from 'node:fs/promises';
 import { runPlan } from '../app/run-plan.js';
-import { renewBackups } from '../backups/backups-enable.js';
+import { listBackupsProgram } from '../backups/backups-enable.js';
 import { changeIngress } from '../ingress/change-ingress.js';
-import { renewWatcher } from '../notifications/notifications-enable.js';
+import { sendWatcherProgram } from '../notifications/watcher-program.js';
+import { createInstallSession } from '../shared/install-session.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient, type CLIENT_FLAGS } from '../shared/command.js';
 import { readVersions } from '../shared/region-versions.js';
@@ -37,12 +38,13 @@ export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal>
   if (obstacle !== undefined) return { obstacle };
   const apps = (await client.get('/v1/jobs', { meta: true })).filter((job) => isAppService(marksOf(job)));
   const steps: Readonly<Record<string, () => Promise<number | void>>> = {
-    'the job of the backups': () => renewBackups(clientFor(BACKUPS_JOB.namespace), io),
+    'the job of the backups': () =>
+      renewBackups(createInstallSession(clientFor(BACKUPS_JOB.namespace), io), listBackupsProgram),
     'the ingress': () => changeIngress({ flags, io }, renewIngress),
     ...Object.fromEntries(
       apps.map(({ Namespace, ID }) => [`the app ${Namespace}/${ID}`, () => renewApp(clientFor(Namespace), ID, io)]),
     ),
-    'the watcher': () => renewWatcher(clientFor(NOTIFICATIONS), io),
+    'the watcher': () => renewWatcher(createInstallSession(clientFor(NOTIFICATIONS), io), sendWatcherProgram),
   };
   const failed: string[] = [];
   for (const [subject, renew] of Object.entries(steps)) {

@@ -1,12 +1,11 @@
 import { expect, jest, test } from '@jest/globals';
 import type { Node } from '@steppe/domain';
-import type { StoredService } from '@steppe/domain/internal';
+import { secretDigest, type StoredService } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { SimClock } from '@steppe/runtime/simulation';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
 import { NODE_SECRETS, NODES, SERVICE_INSTANCES, SERVICES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { instance } from '../testing/example-zone.js';
 import type { ServicesRequest } from './get-services.js';
 import { serveNode } from './serve-node.js';

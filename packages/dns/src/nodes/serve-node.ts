@@ -1,8 +1,7 @@
-import { isIngress } from '@steppe/domain/internal';
+import { isIngress, isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { StateStore } from '@steppe/state';
 import { NODE_SECRETS, NODES, REGION_IDENTITY, REGION_IDENTITY_KEY } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import type { ServiceSource } from '../catalog/service-source.js';
 import { StateSource } from '../catalog/state-source.js';
 import type { ServicesReply, ServicesRequest } from './get-services.js';

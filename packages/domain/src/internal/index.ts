@@ -188,6 +188,7 @@ export { DEFAULT_NAMESPACE, encodeNamespace } from '../namespace/namespace.js';
 export { limitProblems, limitsProblem, NAMESPACE_LIMITS_WIRE, priorityProblem } from '../namespace/limits.js';
 export {
   COPY_NOTICE,
+  decodeNodeNotices,
   COPY_REFUSAL,
   KEPT_DATA_NOTICE,
   MISSING_VOLUMES_NOTICE,
@@ -261,3 +262,4 @@ export { hostNetworkProblems } from '../job/checks/host-network.js';
 export { parseDuration } from '../job/document/durations.js';
 export { parseStorageSize } from '../values/byte-size.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
+export { isSameDigest, secretDigest } from '../values/secret-digest.js';

@@ -4,7 +4,9 @@
  */
 export { notifiedAlerts } from './alert-state.js';
 export { digest } from './alert.js';
-export { canRunWatcher, removeWatcher } from './job/manage-watcher.js';
+export { installWatcher, renewWatcher } from './job/install-watcher.js';
+export { tryDelivery } from './job/try-delivery.js';
+export { removeWatcher } from './job/manage-watcher.js';
 export { JobState } from './job/job-state.js';
 export { runWatcher } from './job/run-watcher.js';
 export { NOT_ENABLED, readWatcher } from './job/stored-watcher.js';

@@ -18,6 +18,8 @@ export { chooseBackup } from './choose-backup.js';
 export { chooseNode } from './choose-node.js';
 export { readBackup, type BackupSummary } from './file/verify-backup.js';
 export { writeBackup } from './file/write-backup.js';
+export type { InstallSession } from '../install-session.js';
+export { installBackups, renewBackups } from './install-backups.js';
 export { createJobToken, deleteJobTokens, listJobTokens } from './job-tokens.js';
 export { backUpApps } from './job/back-up-apps.js';
 export { BackupRun } from './job/backup-run.js';

@@ -1,4 +1,5 @@
 import { encodeAclToken, encodeAclTokenStub, encodeOneTimeToken, type AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import {
   apiError,
   empty,
@@ -11,7 +12,6 @@ import {
 import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region/internal';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ACL_ROLES, ACL_TOKENS, creationOrder, listSteps } from '@steppe/state/internal';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';

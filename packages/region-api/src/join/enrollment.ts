@@ -10,7 +10,7 @@ import {
 import type { CertificateAuthority } from '@steppe/certificates';
 import { agentNames, parseJoinToken, regionProof } from '@steppe/certificates/internal';
 import type { AgentConfig } from '@steppe/config';
-import { encodeTimestamp, OUTER_ADDRESS_TAG } from '@steppe/domain/internal';
+import { encodeTimestamp, OUTER_ADDRESS_TAG, secretDigest } from '@steppe/domain/internal';
 import { parseServerMember, type Membership, type ServerMember } from '@steppe/gossip';
 import type { ApiRequest } from '@steppe/http';
 import {
@@ -25,7 +25,6 @@ import type { Clock, Logger } from '@steppe/runtime';
 import type { StateReader, StateStore } from '@steppe/state';
 import { FORMER_NODES, NODE_SECRETS, NODES, type JoinToken } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { joinError } from './errors.js';
 import type { EnrollmentRequest } from './requests.js';
 

@@ -1,11 +1,11 @@
 import { bootstrapToken } from '@steppe/acl';
 import { newAclId, parseResetIndex } from '@steppe/acl/internal';
 import type { AclToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import { JOBS, type Indexed, type StateStore } from '@steppe/state';
 import { ACL_BOOTSTRAP, ACL_BOOTSTRAP_KEY, ACL_TOKENS, VARIABLES } from '@steppe/state/internal';
 import { decodeAsciiText, SteppeError, type Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { existsSync, readFileSync } from 'node:fs';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';

@@ -1,11 +1,11 @@
 import { prepareToken, type TokenLimits } from '@steppe/acl';
 import { newAclId } from '@steppe/acl/internal';
 import type { AclRole, AclToken, RoleLink } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { ACL_ROLES, ACL_TOKENS, NODE_SECRETS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';
 import { roleByName } from './acl-roles.js';

@@ -1,11 +1,11 @@
 import { makeOneTimeToken } from '@steppe/acl';
 import { isExpired, newAclId } from '@steppe/acl/internal';
 import type { AclToken, OneTimeToken } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateStore } from '@steppe/state';
 import { ACL_TOKENS, ONE_TIME_TOKENS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';
 import { withRoleNames } from './acl-tokens.js';

@@ -1,9 +1,9 @@
 import { prepareRole, prepareToken } from '@steppe/acl';
 import { prepareImportedPolicy, requestInvalid } from '@steppe/acl/internal';
 import { decodeAclPolicy, decodeAclRole, decodeAclToken, isUuid, type AclRole, type AclToken } from '@steppe/domain';
+import { secretDigest } from '@steppe/domain/internal';
 import type { StateReader } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
-import { secretDigest } from '@steppe/values/internal';
 import { roleByName } from '../acl/acl-roles.js';
 import { isSecretTaken } from '../acl/acl-tokens.js';
 import type { ObjectKind, PreparedObject } from './object-kind.js';

@@ -1,9 +1,9 @@
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { Clock } from '@steppe/runtime';
 import { ClockWatch } from '@steppe/runtime/internal';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { JOIN_TOKENS, type JoinToken } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 
 /** How long an expired token is remembered, so that its holder learns why it is refused. */
 const RETENTION_MS = 7 * 86_400_000;

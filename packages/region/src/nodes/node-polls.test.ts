@@ -1,12 +1,11 @@
 import { beforeEach, expect, jest, test } from '@jest/globals';
 import type { Allocation, AllocationsQuery } from '@steppe/domain';
-import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE } from '@steppe/domain/internal';
+import { ALLOCATION_WIRE, DYNAMIC_VOLUME_WIRE, secretDigest } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
 import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine } from '@steppe/state';
 import { ALLOCATIONS, HOST_VOLUMES, NODE_SECRETS } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { setImmediate as nextIteration } from 'node:timers/promises';
 import { NodeVolumes } from '../volumes/node-volumes.js';
 import { NodeAllocations } from './node-allocations.js';

@@ -1,8 +1,8 @@
 import type { Node, NodeCredentials } from '@steppe/domain';
+import { isSameDigest, secretDigest } from '@steppe/domain/internal';
 import type { StateReader, StateTransaction } from '@steppe/state';
 import { FORMER_NODES, NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { SteppeError, type Secret } from '@steppe/values';
-import { isSameDigest, secretDigest } from '@steppe/values/internal';
 import { regionError } from '../errors.js';
 
 const mismatch = (message: string): SteppeError => new SteppeError({ code: 'NODE_SECRET_MISMATCH' }, message);

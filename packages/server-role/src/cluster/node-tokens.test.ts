@@ -1,8 +1,8 @@
 import { expect, test } from '@jest/globals';
 import { TokenReference } from '@steppe/acl/internal';
+import { secretDigest } from '@steppe/domain/internal';
 import type { StateStore } from '@steppe/state';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { NodeTokens } from './node-tokens.js';
 
 const SECRET = new Secret('5e884898-da28-4047-9519-7b5b0c7d6a11');

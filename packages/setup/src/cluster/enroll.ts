@@ -1,10 +1,9 @@
 import { createCertificateRequest } from '@steppe/certificates';
 import { formatJoinToken, pinnedCa, regionProof, type JoinTokenParts } from '@steppe/certificates/internal';
-import { versionRefusal } from '@steppe/domain/internal';
+import { secretDigest, versionRefusal } from '@steppe/domain/internal';
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import { sleep, type Clock } from '@steppe/runtime';
 import { errorMessage, Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import * as v from 'valibot';
 import { refusal, refuseIfAny, systemCode, type Problem } from '../errors.js';

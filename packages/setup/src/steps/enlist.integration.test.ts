@@ -1,10 +1,9 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { createKey, issueCertificate } from '@steppe/certificates';
 import { agentNames, caPin, issuerIn, namesIn, regionProof, type AgentRole } from '@steppe/certificates/internal';
-import { VERSION_HEADER } from '@steppe/domain/internal';
+import { secretDigest, VERSION_HEADER } from '@steppe/domain/internal';
 import { createTempDirectory, MockServer, ownLoopbackHost, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { spawn } from 'node:child_process';
 import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';

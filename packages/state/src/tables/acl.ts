@@ -10,7 +10,7 @@ import {
   type AclToken,
 } from '@steppe/domain';
 import { fields, type Infer } from '@steppe/domain/schema/internal';
-import { secretDigest } from '@steppe/values/internal';
+import { secretDigest } from '@steppe/domain/internal';
 import * as v from 'valibot';
 import { checkedJsonCodec } from '../table/checked-json-codec.js';
 import { defineTable, orderedNumber, type RowIndexes, type Unindexed } from '../table/table.js';

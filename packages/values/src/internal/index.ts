@@ -45,7 +45,6 @@ export { isUrl, URL_NOT_READ } from '../text/url.js';
 export { needsYamlEscapes } from '../text/yaml-string.js';
 export { MONTHS, WEEKDAYS } from '../time/calendar-names.js';
 export { ZERO_TIME_NS } from '../time/rfc3339.js';
-export { isSameDigest, secretDigest } from '../digest/secret-digest.js';
 export { parseCores, coresText } from '../text/core-list.js';
 export { isSshDestination } from '../addresses/ssh-destination.js';
 export { compareVersionTexts, parseVersionRange, parseVersion, type VersionRange } from '../text/version.js';

@@ -1,6 +1,6 @@
 // The rules that give a finding its fingerprint, its owner and its hold time.
 import type { App, NodeListStub } from '@steppe/api';
-import { RESTART_NOTICE } from '@steppe/domain/internal';
+import { decodeNodeNotices } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
 import type { Checked, Finding } from '../../diagnosis/checks/check.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
@@ -81,7 +81,8 @@ function partOf({ check, part, kind = '' }: SafeFinding, job: HealthRow | undefi
 const isFailedRun = ({ Status, Periodic, AllocID }: HealthRow): boolean =>
   Status === 'failing' && Periodic && AllocID !== '';
 
-const isRestarting = ({ StatusDescription }: NodeListStub): boolean => StatusDescription.includes(RESTART_NOTICE);
+const isRestarting = ({ StatusDescription }: NodeListStub): boolean =>
+  decodeNodeNotices(StatusDescription).some(({ kind }) => kind === 'restarting');
 
 const isOutOfServiceOnPurpose = (node: NodeListStub): boolean =>
   node.Drain || isRestarting(node) || (Boolean(node.LastDrain) && node.SchedulingEligibility === 'ineligible');

@@ -1,6 +1,6 @@
 import type { NodeListStub } from '@steppe/api';
 import { shellWord } from '@steppe/command-line';
-import { COPY_NOTICE, DISK_PRESSURE_PREFIX, KEPT_DATA_NOTICE, MISSING_VOLUMES_NOTICE } from '@steppe/domain/internal';
+import { decodeNodeNotices } from '@steppe/domain/internal';
 import { isConnected, nodeConditions } from '../conditions/node-conditions.js';
 import { hasLeft } from '../facts/region-facts.js';
 import { nodeSubject, REGION } from '../subject.js';
@@ -102,7 +102,7 @@ const eligibilityProblems = (node: NodeListStub): readonly Problem<keyof typeof 
 
 function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RESOURCES>[] {
   const { Status, StatusDescription, NodeResources: all, ReservedResources: reserved } = node;
-  if (StatusDescription.startsWith(DISK_PRESSURE_PREFIX))
+  if (decodeNodeNotices(StatusDescription).some(({ kind }) => kind === 'pressure'))
     return [{ kind: 'pressure', severity: 'warning', cause: `It gets no new allocations. ${StatusDescription}` }];
   if (Status === 'initializing') {
     const cause = nodeConditions(node).find(({ kind }) => kind === 'initializing')?.cause;
@@ -121,10 +121,9 @@ function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RES
 }
 
 const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<keyof typeof DISKS>[] =>
-  StatusDescription.split('; ').flatMap((cause): readonly Problem<keyof typeof DISKS>[] => {
-    if (cause.startsWith(COPY_NOTICE)) return [{ kind: 'copied', severity: 'warning', cause }];
-    if (cause.startsWith(MISSING_VOLUMES_NOTICE)) return [{ kind: 'missing-volume', severity: 'warning', cause }];
-    return cause === KEPT_DATA_NOTICE ? [{ kind: 'kept', severity: 'info', cause }] : [];
+  decodeNodeNotices(StatusDescription).flatMap(({ kind, text: cause }): readonly Problem<keyof typeof DISKS>[] => {
+    if (kind === 'copied' || kind === 'missing-volume') return [{ kind, severity: 'warning', cause }];
+    return kind === 'kept' ? [{ kind, severity: 'info', cause }] : [];
   });
 
 const driverProblems = (node: NodeListStub): readonly Problem<keyof typeof DRIVERS>[] =>

@@ -1,9 +1,9 @@
 import type { Node, NodeRegistration } from '@steppe/domain';
+import { isSameDigest } from '@steppe/domain/internal';
 import { CLOCK_LEEWAY_MS } from '@steppe/region-client/internal';
 import type { StateReader } from '@steppe/state';
 import { FORMER_NODES, JOIN_TOKENS, NODE_EVICTIONS, NODE_SECRETS, NODES } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
-import { isSameDigest } from '@steppe/values/internal';
 import { followsPurges, FORMER_NODE_RETENTION_MS, isIssuedAfter } from './former-nodes.js';
 import type { JwtFault, NodeClaims } from './node-jwts.js';
 

@@ -1,10 +1,9 @@
 import type { HeartbeatReply, Node, NodeRegistration } from '@steppe/domain';
-import type { HeldIdentity, MachineClaim, NodeIntroduction } from '@steppe/domain/internal';
+import { secretDigest, type HeldIdentity, type MachineClaim, type NodeIntroduction } from '@steppe/domain/internal';
 import type { Clock, Logger, Metrics } from '@steppe/runtime';
 import { rateLimitedLogger } from '@steppe/runtime/internal';
 import type { Leadership, StateReader, StateStore } from '@steppe/state';
 import { errorMessage, type Secret } from '@steppe/values';
-import { secretDigest } from '@steppe/values/internal';
 import { regionError } from '../../errors.js';
 import { ADMISSION_METRICS } from '../../metrics.js';
 import { activeKey } from '../../workload/active-key.js';

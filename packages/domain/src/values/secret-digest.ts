@@ -1,5 +1,5 @@
+import type { Secret } from '@steppe/values';
 import { hash, timingSafeEqual } from 'node:crypto';
-import type { Secret } from '../secret/secret.js';
 
 /**
  * Digest by which a secret is looked up: SHA-256, hexadecimal. The timing of a search among digests reveals nothing
