@@ -12,7 +12,7 @@ const PARTS = {
   domain: { ids: /^(values\/(secret-digest|uuid)|apps\/own-namespaces)/, model: /./ },
   hcl: { hcl1: /^hcl1\// },
   runtime: {
-    core: /^(clock|contribution|logger|metrics|waiting|http\/http-handler)/,
+    core: /^(clock|contribution|logger|metrics|waiting|http\/http-handler|lifecycle\/(background-work|call-stack))/,
     random: /^random/,
     system: /./,
   },

@@ -3,7 +3,7 @@ import { raceDeadline } from '@steppe/runtime/internal';
 import type { Profiler } from 'node:inspector';
 import { isMainThread } from 'node:worker_threads';
 import { captureTime, type CaptureEnds } from '../inspector/capture-time.js';
-import { openSession, OWN_THREAD } from '../inspector/inspector-session.js';
+import { openSession, OWN_THREAD, STALL_THREAD } from '../inspector/inspector-session.js';
 import { WorkerSessions, type WorkerSession } from '../inspector/worker-sessions.js';
 
 /** Maximum time for a worker to return its samples; one that is stuck outside JavaScript never does. */
@@ -45,6 +45,7 @@ export async function captureCpu(
   try {
     const missed = new Set<string>();
     const workers = new WorkerSessions(session, (worker) => {
+      if (!isSampled(worker)) return;
       missed.add(worker.threadName);
       startWorker(worker, interval);
     });
@@ -53,7 +54,7 @@ export async function captureCpu(
     await session.post('Profiler.start');
     if (isMainThread) await workers.attach();
     await captureTime(durationMs, ends);
-    const collected = workers.workers.map((worker) => stopWorker(worker, clock));
+    const collected = workers.workers.filter(isSampled).map((worker) => stopWorker(worker, clock));
     const { profile } = await session.post('Profiler.stop');
     const others = (await Promise.all(collected)).filter((each) => each !== undefined);
     for (const { thread } of others) missed.delete(thread);
@@ -62,6 +63,9 @@ export async function captureCpu(
     session.disconnect();
   }
 }
+
+/** The stall watch is nearly always idle, and sampling it would double the cost of a capture. */
+const isSampled = ({ threadName }: WorkerSession): boolean => !threadName.endsWith(` ${STALL_THREAD}`);
 
 /** Not awaited, because a worker outside JavaScript answers late or never. Messages stay in order anyway. */
 function startWorker(worker: WorkerSession, interval: number): void {

@@ -1,5 +1,4 @@
 import { CallStack, type StackCall } from '@steppe/runtime/internal';
-import { LRUCache } from '@steppe/values/internal';
 
 /** What a sampled resource is, and how to tell its state. */
 export interface ResourceKind<T = never> {
@@ -50,7 +49,7 @@ interface Group {
 export class ResourceSampler {
   readonly #groups = new Map<number, Group>();
   readonly #samples = new Set<ResourceSample>();
-  readonly #stacks = new LRUCache<string, readonly StackCall[]>({ max: MAX_SHARED_STACKS });
+  readonly #stacks = new Map<string, readonly StackCall[]>();
   #cursor = this.#samples.values();
 
   /** Oldest first. Some belong to resources that have been closed. */
@@ -86,6 +85,8 @@ export class ResourceSampler {
     const key = calls.map(({ url, lineNumber, columnNumber }) => `${url}:${lineNumber}:${columnNumber}`).join();
     const known = this.#stacks.get(key);
     if (known !== undefined) return known;
+    // oxlint-disable-next-line steppe/cache -- every program that imports this package would have to load the cache's library
+    if (this.#stacks.size >= MAX_SHARED_STACKS) this.#stacks.clear();
     this.#stacks.set(key, calls);
     return calls;
   }

@@ -1,5 +1,4 @@
 import { checkOptions, formatBytes, MIB } from '@steppe/values/internal';
-import { randomUUID } from 'node:crypto';
 import { existsSync } from 'node:fs';
 import { open, rm, statfs } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
@@ -141,7 +140,7 @@ async function pauseForHeapSnapshot(
 }
 
 async function throughUnnamedFile(directory: string, fill: (path: string) => Promise<void>): Promise<Readable> {
-  const path = join(directory, `heap-snapshot-${randomUUID()}`);
+  const path = join(directory, `heap-snapshot-${crypto.randomUUID()}`);
   const file = await open(path, 'wx+', 0o600);
   try {
     // On Linux, the file loses its name first, so that a process that is killed during the pause leaves no secrets.

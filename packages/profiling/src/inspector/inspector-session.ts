@@ -41,3 +41,6 @@ export function keepAlive<T>(reply: Promise<T>): Promise<T> {
   const timer = setInterval(() => undefined, 1_000);
   return reply.finally(() => clearInterval(timer));
 }
+
+/** The name of the thread that watches for stalls. */
+export const STALL_THREAD = 'stall watch';

@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks';
 import { threadId, Worker } from 'node:worker_threads';
 import type { Contentions } from '../contention/contention-profile.js';
 import { frameTitle } from '../format/shown-stack.js';
-import { OWN_THREAD } from '../inspector/inspector-session.js';
+import { OWN_THREAD, STALL_THREAD } from '../inspector/inspector-session.js';
 import { loadSourceMaps, type CallFrame, type SourcePositions } from '../stack/source-positions.js';
 import type { Frame, StackSample } from '../stack/stack-profile.js';
 import { StackTotals } from '../stack/stack-totals.js';
@@ -55,7 +55,7 @@ const SUSPENDED = '(process suspended or starved of CPU)';
  * thread reads the stack while a beat is overdue. Each stall counts once, for the stack that took longest.
  */
 export class StallWatch implements Startable, Contentions {
-  readonly name = 'stall watch';
+  readonly name = STALL_THREAD;
   readonly phase: Phase = 'storage';
   readonly #thresholdMs: number;
   readonly #options: StallWatchOptions & { readonly installPrefix?: string };
