@@ -226,3 +226,31 @@ test.each([
     expect(node.table).toBeUndefined();
   },
 );
+
+test('the other ports of an allocation stay open', async () => {
+  const ports = [443, 80].map((value, n) => ({ label: 'ab'[n], value, to: 0, hostIp: '10.0.0.1' }));
+  const both = {
+    ...OWN,
+    allocation: { ...OWN.allocation, allocatedResources: { tasks: {}, shared: { ports } } },
+  } as never;
+  const node = await startNode();
+  node.live = [both];
+  await node.ports.claim(both, FRESH);
+  expect(node.table?.tcp).toEqual([443]);
+});
+
+test('a restarted agent follows the addresses of the region before it restores an allocation', async () => {
+  const file = join(createTempDirectory(), 'record.json');
+  await (await startNode({ file })).ports.claim(OWN, FRESH);
+  const restarted = await startNode({ file });
+  await eventually(() => expect(restarted.table?.tcp).toEqual([443]));
+});
+
+test('the record has the claims and the served namespaces for the next agent, and forgets a released claim', async () => {
+  const file = join(createTempDirectory(), 'record.json');
+  const { ports } = await startNode({ file });
+  await ports.claim(OWN, FRESH);
+  expect(await readPrivateRecord(file)).toMatchObject({ claims: { own: { ports: [443] } }, served: ['shop'] });
+  await ports.release('own');
+  expect((await readPrivateRecord(file)).claims).toEqual({});
+});

@@ -74,16 +74,20 @@ async function runBackup(changes: Partial<Scene> = {}) {
       events.push(`retain ${policy[1]}`);
     },
   };
+  const recordOf = (name: string) => backupRecordOf(jobs.get(backupRecordId(name)));
+  let started: BackupRecord | undefined;
   const isSuccess = await new BackupRun({
     scene,
     local: () => client,
-    open: async () => (scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic),
+    open: async () => {
+      started ??= recordOf(REGION_RECORD);
+      return scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic;
+    },
     jobId: 'this',
     log: () => undefined,
     signal: new AbortController().signal,
   } as unknown as RunDeps).run();
-  const recordOf = (name: string) => backupRecordOf(jobs.get(backupRecordId(name)));
-  return { isSuccess, events, region: recordOf(REGION_RECORD), recordOf };
+  return { isSuccess, events, started, region: recordOf(REGION_RECORD), recordOf };
 }
 
 beforeEach(() => {
@@ -156,4 +160,19 @@ test('an app that was destroyed gets no record, and a record that is refused fai
   expect([destroyed.isSuccess, destroyed.recordOf('gone')]).toEqual([true, undefined]);
   const refused = await runBackup({ apps: { shop: {} }, failing: 'record of app' });
   expect(refused).toMatchObject({ isSuccess: false, region: { failure: expect.stringContaining('not recorded') } });
+});
+
+test('the record of an app says whether the app or the run has failed', async () => {
+  const own = await runBackup({ apps: { shop: { failure: 'no dump' } } });
+  expect(own.recordOf('shop')).toMatchObject({ failure: 'no dump', failureKind: 'app' });
+  const shared = await runBackup({ failing: 'open', apps: { shop: {} } });
+  expect(shared.recordOf('shop')).toMatchObject({ isShared: true, failureKind: 'shared' });
+});
+
+test.each([
+  ['reports a run that was killed', { lockedSinceMs: 7 }, 'A run was killed before its end'],
+  ['excuses its own late start', {}, undefined],
+])('a run that starts a minute after the due time %s', async (_, earlier, failure) => {
+  const { started } = await runBackup({ previous: { dueMs: Date.now() - 60_000, ...earlier } });
+  expect(started?.failure).toBe(failure);
 });

@@ -41,6 +41,14 @@ test.each([
   ['a lost node may still be pruning', 'shared', [lock(5, { hostname: 'lost' })], 'wait'],
   ['the lock of a person on this host stays', 'shared', [lock(5, { uid: 4_321 })], 'wait'],
   ['a lock from before the killed run stays', 'shared', [lock(11)], 'wait'],
+  [
+    'the backup of another host holds up retention',
+    'exclusive',
+    [lock(5, { hostname: 'other', exclusive: false })],
+    'wait',
+  ],
+  ['one exclusive lock among others holds up a backup', 'shared', [lock(1, { exclusive: false }), lock(1)], 'wait'],
+  ['an old lock does not hide that of the killed run', 'shared', [lock(31), lock(5)], 'unlock --remove-all'],
   ['a live lock protects all others', 'exclusive', [lock(5), lock(1, { hostname: 'other' })], 'wait'],
 ] as const)('%s', async (_, wanted, locks, reaction) => {
   expect(await react(wanted, locks)).toBe(reaction);
