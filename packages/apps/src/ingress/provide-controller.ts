@@ -1,7 +1,7 @@
 import type { IngressSettings, NewSettings } from '#ingress-job';
 import { listProgram, sendProgram } from '../built-in/program-files.js';
 import type { Session } from '../events.js';
-import { takeOverStorage } from './ingress-volume.js';
+import { takeOverStorage } from './take-over-storage.js';
 
 const CONTROLLER = { packageName: '@steppe/apps', name: 'ingress-controller', from: import.meta.url };
 

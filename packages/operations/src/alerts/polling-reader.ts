@@ -8,7 +8,8 @@ import { expiryFindings } from '../diagnosis/checks/expiry-findings.js';
 import { readDiagnostics, type AgentTarget } from '../diagnosis/facts/agent-facts.js';
 import type { Deadline } from '../diagnosis/facts/deadline.js';
 import { valueOf, type Fact } from '../diagnosis/facts/fact.js';
-import { RegionReader, unhealthyIn, type HealthRow } from '../diagnosis/facts/region-reader.js';
+import { unhealthyIn, type HealthRow } from '../diagnosis/facts/job-health-rows.js';
+import { RegionReader } from '../diagnosis/facts/region-reader.js';
 import { REGION } from '../diagnosis/subject.js';
 
 type ReadResult<Method extends 'agent' | 'apps' | 'jobs'> = Awaited<ReturnType<RegionReader[Method]>>;

@@ -53,8 +53,7 @@ export interface BackupListing {
 
 /**
  * Steppe's files in a restic repository. restic makes a snapshot even of an input that was cut off, so each file is
- * followed by
- * a tiny second snapshot that marks it as complete. `restic tag` would need an exclusive lock, which the lock of any
+ * followed by a tiny second snapshot that marks it as complete. `restic tag` would need an exclusive lock, which the lock of any
  * interrupted backup prevents for half an hour.
  */
 export class Restic {

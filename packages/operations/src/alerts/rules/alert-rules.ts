@@ -5,7 +5,7 @@ import { oneLine } from '@steppe/values/internal';
 import type { Checked, Finding } from '../../diagnosis/checks/check.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
 import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
-import type { HealthRow } from '../../diagnosis/facts/region-reader.js';
+import type { HealthRow } from '../../diagnosis/facts/job-health-rows.js';
 import { filledRemedy, truncated } from '../../diagnosis/report.js';
 import type { Subject } from '../../diagnosis/subject.js';
 import { digest, namespaceOwner, type Alert } from '../alert.js';

@@ -4,7 +4,7 @@ import type { Checked, Gap } from '../../diagnosis/checks/check.js';
 import { isConnected } from '../../diagnosis/conditions/node-conditions.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
 import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
-import type { HealthRow } from '../../diagnosis/facts/region-reader.js';
+import type { HealthRow } from '../../diagnosis/facts/job-health-rows.js';
 import { domainSubject, namespacedSubject, nodeSubject, serverSubject, type Subject } from '../../diagnosis/subject.js';
 import { storedSubject } from '../alert-state.js';
 import { digest, namespaceOwner, type Evaluation } from '../alert.js';

@@ -19,10 +19,12 @@ export interface BackupFile {
   readonly uploads?: AsyncIterable<BackedUpUpload> | undefined;
 }
 
+/** The versions of the plaintext. */
+const FORMATS = { withoutUploads: 1, withUploads: 2 } as const;
+
 /**
  * A backup is an age file. Its plaintext is a line of JSON, followed by a snapshot. Format 2 appends uploads, each
- * after a
- * line of its own. Without uploads, format 1 is written, which older versions read.
+ * after a line of its own. Without uploads, format 1 is written, which older versions read.
  */
 export async function* encryptBackup(
   { keys, snapshot, uploads }: BackupFile,
@@ -32,7 +34,9 @@ export async function* encryptBackup(
   encrypter.setPassphrase(passphrase);
   const line = (value: object): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
   async function* plaintext(): AsyncGenerator<Uint8Array> {
-    yield line({ SteppeBackup: 1, Keys: keys, ...(uploads && { SteppeBackup: 2, SnapshotSize: snapshot.length }) });
+    yield uploads === undefined
+      ? line({ SteppeBackup: FORMATS.withoutUploads, Keys: keys })
+      : line({ SteppeBackup: FORMATS.withUploads, Keys: keys, SnapshotSize: snapshot.length });
     yield snapshot;
     for await (const { namespace, digest, size, content } of uploads ?? []) {
       yield line({ Namespace: namespace, Digest: digest, Size: size });
@@ -52,7 +56,8 @@ export async function withBackupFile<T>(
   try {
     const reader = new ChunkReader(plaintext, incomplete);
     const header = decodeJson(HEADER, (await reader.readLine()) ?? '', { subject: 'its header' });
-    if (header.SteppeBackup !== 1 && header.SteppeBackup !== 2) throw new Error('it needs a newer version of Steppe');
+    if (!Object.values(FORMATS).some((format) => format === header.SteppeBackup))
+      throw new Error('it needs a newer version of Steppe');
     const snapshot = await reader.readAtMost(header.SnapshotSize ?? Infinity);
     return await use({ keys: header.Keys, snapshot, uploads: readUploads(reader) });
   } finally {

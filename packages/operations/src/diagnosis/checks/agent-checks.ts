@@ -20,7 +20,8 @@ import {
 } from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
-import { healthFinding, isDiagnosed, repeatsOutage } from './health-findings.js';
+import { isDiagnosed, repeatsOutage } from './duplicate-results.js';
+import { healthFinding } from './health-findings.js';
 import { clockFindings, MAJORITY, regionClock, SYNCHRONIZE } from './region-clock.js';
 
 /** These health checks of agents are reported by dedicated checks, so `agents.health` leaves them out. */

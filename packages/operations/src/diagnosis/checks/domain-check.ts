@@ -20,7 +20,7 @@ interface FaultyCertificate extends Omit<DomainFacts['certificates'][string], 'v
   readonly problem: string;
 }
 
-const enable = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
+const enableCommand = (namespace: string): string => `steppe ingress enable -namespace=${shellWord(namespace)}`;
 
 const HAZARDS = {
   'no-controller':
@@ -33,12 +33,12 @@ const HAZARDS = {
 function judgeIngress({ Namespaces: [namespace], Address, HasController, ...facts }: DomainFacts): readonly Outcome[] {
   if (namespace === undefined) return [];
   if (Address === '') {
-    const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enable(namespace)} -node=NODE\`.`;
+    const remedy = `\`steppe job status -namespace=${INGRESS_JOB.namespace} ${INGRESS_JOB.id}\` shows why. If its node is lost, move it with \`${enableCommand(namespace)} -node=NODE\`.`;
     return [{ severity: 'critical', subject: INGRESS, cause: 'It is not running, so no domain answers', remedy }];
   }
   const hazard = HasController ? facts.hazard : 'no-controller';
   if (hazard === undefined) return [];
-  const remedy = `Run \`${enable(namespace)}${hazard === 'old-image' ? ' -update' : ''}\`, which restarts it, and keeps its settings and certificates.`;
+  const remedy = `Run \`${enableCommand(namespace)}${hazard === 'old-image' ? ' -update' : ''}\`, which restarts it, and keeps its settings and certificates.`;
   return [{ severity: 'warning', subject: INGRESS, cause: HAZARDS[hazard], remedy }];
 }
 
@@ -46,7 +46,8 @@ const judgeQuotas = ({ Shares = [] }: DomainFacts): readonly Outcome[] =>
   Shares.flatMap((share): readonly Outcome[] => {
     const { excess, loss } = quotaProblem(share) ?? {};
     if (excess === undefined) return [];
-    const cause = `It exceeds its share of the ingress, which ${loss === undefined ? 'refuses jobs that add to that' : `leaves out ${loss}`}`;
+    const consequence = loss === undefined ? 'refuses jobs that add to that' : `leaves out ${loss}`;
+    const cause = `It exceeds its share of the ingress, which ${consequence}`;
     return [{ severity: 'warning', subject: namespaceSubject(share.Namespace), cause, remedy: `The ${excess}.` }];
   });
 
@@ -60,7 +61,7 @@ function judgeDomain(ingress: DomainFacts, domain: Domain, nowMs: number): reado
   if (!Namespaces.includes(Namespace))
     return warning(
       `No ingress serves the namespace ${Namespace}, so the domain does not reach the app ${App}`,
-      `Run \`${enable(Namespace)}\`.`,
+      `Run \`${enableCommand(Namespace)}\`.`,
     );
   if (Taken)
     return warning(
@@ -85,17 +86,18 @@ function explainCertificate(
   { Namespace, App }: Domain,
   { validity, problem, source, error, isWaiting }: FaultyCertificate,
 ): Pick<Finding, 'cause' | 'causeWithOutput' | 'remedy'> {
-  if (validity === null && error === undefined && isWaiting !== true && leavesOutDomains(ingress, Namespace, App)) {
-    const remedy = `Remove domains, or raise the share with \`${enable(Namespace)} -max-domains=COUNT\`.`;
+  const wasNeverOrdered = validity === null && error === undefined && isWaiting !== true;
+  if (wasNeverOrdered && leavesOutDomains(ingress, Namespace, App)) {
+    const remedy = `Remove domains, or raise the share with \`${enableCommand(Namespace)} -max-domains=COUNT\`.`;
     return { cause: `It is not served, and the share leaves out domains of the app ${App}`, remedy };
   }
   if (source === 'own')
     return { cause: `It ${problem}`, remedy: 'Add a new one with `steppe ingress certificate add`.' };
   if (isWaiting === true && error === undefined) {
-    const remedy = `Wait for the next hour, or raise its share with \`${enable(Namespace)} -max-orders=COUNT\`.`;
+    const remedy = `Wait for the next hour, or raise its share with \`${enableCommand(Namespace)} -max-orders=COUNT\`.`;
     return { cause: `It ${problem}, and ${ORDER_IS_WAITING}`, remedy };
   }
-  const reorder = ingress.HasController ? REORDER_COMMAND : enable(Namespace);
+  const reorder = ingress.HasController ? REORDER_COMMAND : enableCommand(Namespace);
   const remedy = `Make the domain lead to the node of the ingress, and open its port 80 to the certificate authority. The ingress asks again after \`${reorder}\`, up to four times an hour.`;
   return error === undefined
     ? { cause: `It ${problem}. The ingress may still be asking for one`, remedy }

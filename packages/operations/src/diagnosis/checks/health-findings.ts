@@ -1,13 +1,10 @@
 import { shellWord } from '@steppe/command-line';
 import type { CheckResult } from '../facts/agent-facts.js';
-import { valueOf } from '../facts/fact.js';
-import { hasCode, saysNoLeader } from '../facts/health-codes.js';
-import type { RegionFacts } from '../facts/region-facts.js';
+import { hasCode } from '../facts/health-codes.js';
 import type { Subject } from '../subject.js';
 import type { Finding } from './check.js';
-import { explainsOutage } from './quorum.js';
 
-const LOG = 'steppe monitor -tail=100 -follow=false';
+const MONITOR_COMMAND = 'steppe monitor -tail=100 -follow=false';
 
 const SLOW_DOWN =
   'Slow down or stop that caller. For a token, `steppe acl token info ACCESSOR` shows whose it is, and `steppe acl token delete ACCESSOR` ends its access.';
@@ -19,7 +16,7 @@ export function agentFlag({ kind }: Subject, value: string): string {
 
 /** Turns a failed health check of an agent into a finding. */
 export function healthFinding(subject: Subject, result: CheckResult): Finding {
-  const command = `${LOG} ${agentFlag(subject, 'AGENT')}`.trimEnd();
+  const command = `${MONITOR_COMMAND} ${agentFlag(subject, 'AGENT')}`.trimEnd();
   return {
     severity: result.isFailed ? 'critical' : 'warning',
     subject,
@@ -31,15 +28,3 @@ export function healthFinding(subject: Subject, result: CheckResult): Finding {
     values: { AGENT: shellWord(subject.id ?? '') },
   };
 }
-
-const isDamage = (result: CheckResult): boolean => hasCode(result, 'ETCD_DATA_DAMAGED');
-
-/** Whether a result only repeats that the region has no leader, or that no server is reached. */
-export const repeatsOutage = ({ leader, health }: RegionFacts, result: CheckResult): boolean =>
-  (valueOf(leader)?.address === '' && isDamage(result) && valueOf(health)?.some(isDamage) === true) ||
-  (valueOf(leader)?.address === '' && (saysNoLeader(result) || explainsOutage(result))) ||
-  (!valueOf(leader)?.address && hasCode(result, 'HEARTBEAT_OVERDUE'));
-
-/** Whether an agent's diagnostics have this result, so that another check reports it. */
-export const isDiagnosed = ({ agents }: RegionFacts, { message }: CheckResult): boolean =>
-  agents.some(({ diagnostics }) => valueOf(diagnostics)?.checks.some((check) => check.message === message));

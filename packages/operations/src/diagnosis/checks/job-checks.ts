@@ -1,6 +1,6 @@
 import { shellWord } from '@steppe/command-line';
 import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
-import type { UnhealthyJob } from '../facts/region-reader.js';
+import type { UnhealthyJob } from '../facts/job-health-rows.js';
 import { namespacedSubject, OTHER_NAMESPACES } from '../subject.js';
 import { given, operand, type Check, type Finding, type Severity } from './check.js';
 

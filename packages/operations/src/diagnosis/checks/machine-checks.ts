@@ -10,7 +10,7 @@ import { agentOf, fileSubject, MACHINE } from '../subject.js';
 import { given, type Check, type Facts, type Finding, type Outcome } from './check.js';
 import { diskFindings } from './disk-findings.js';
 import { expiryFindings } from './expiry-findings.js';
-import { isDiagnosed, repeatsOutage } from './health-findings.js';
+import { isDiagnosed, repeatsOutage } from './duplicate-results.js';
 import { clockFindings, MAJORITY, regionClock } from './region-clock.js';
 import { leftFinding, silenceFinding, SILENCE_KINDS, unfinishedFinding } from './silent-agent.js';
 

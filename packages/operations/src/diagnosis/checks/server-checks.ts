@@ -20,7 +20,8 @@ import {
   type Facts,
   type Gap,
 } from './check.js';
-import { agentFlag, repeatsOutage } from './health-findings.js';
+import { repeatsOutage } from './duplicate-results.js';
+import { agentFlag } from './health-findings.js';
 import { expectedOf, isAlive, needQuorum } from './quorum.js';
 
 type Outcomes<Remedies> = readonly (Diagnosis<keyof Remedies & string> | Gap)[];

@@ -3,7 +3,7 @@ import { shellWord } from '@steppe/command-line';
 import { isConnected } from '../conditions/node-conditions.js';
 import { valueOf } from '../facts/fact.js';
 import { hasLeft } from '../facts/region-facts.js';
-import type { AbsentVolume } from '../facts/region-reader.js';
+import type { AbsentVolume } from '../facts/job-health-rows.js';
 import { OTHER_NAMESPACES } from '../subject.js';
 import { given, withRemedies, type Check, type Diagnosis } from './check.js';
 import { describeJob } from './job-checks.js';

@@ -15,7 +15,8 @@ import { agentAt, nodeSubject, serverSubject, type Subject } from '../subject.js
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
-import { RegionReader, type AppFacts, type LeaderAnswer, type UnhealthyJob } from './region-reader.js';
+import type { UnhealthyJob } from './job-health-rows.js';
+import { RegionReader, type AppFacts, type LeaderAnswer } from './region-reader.js';
 
 export interface RegionFacts {
   /** The address of the agent that was asked first, without any credentials in it. */
@@ -95,7 +96,7 @@ export async function collectRegionFacts(
       valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
     ),
     reader.jobs(),
-    reader.canSeeAllJobs(),
+    reader.probeAllJobs(),
     reader.degradedCsiPlugins(),
     reader.csiVolumes(),
     ask(agentAt(address), {}),

@@ -13,7 +13,7 @@ import {
 import { reportIn, unlessMissing } from '@steppe/api/internal';
 import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
 import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
-import { decodeValue, lenient } from '@steppe/domain/decoding/internal';
+import { decodeValue } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
 import { json } from 'node:stream/consumers';
@@ -29,24 +29,8 @@ import {
 } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import type { Fact } from './fact.js';
+import { HEALTH_ROWS, unhealthyIn, type HealthRow, type UnhealthyJob } from './job-health-rows.js';
 import { readTaskPorts } from './task-ports.js';
-import { untrusted } from './untrusted-json.js';
-
-export interface UnhealthyJob {
-  readonly namespace: string;
-  readonly id: string;
-  readonly status: string;
-  /** The reason may quote output. */
-  readonly reason: string;
-  /** Servers of Steppe 0.6.0 do not report the cause. */
-  readonly cause?: HealthRow['Cause'];
-  readonly volume?: AbsentVolume | undefined;
-  /** Whether the job runs allocations itself, or how its children are launched. */
-  readonly launch: 'direct' | 'periodic' | 'dispatch';
-}
-
-/** A volume on a node that its job cannot use. */
-export type AbsentVolume = v.InferOutput<typeof VOLUME>;
 
 export interface LeaderAnswer {
   /** The address is empty if the server that answered knows no leader. */
@@ -66,55 +50,14 @@ export interface AppFacts {
 export const NOT_SUPPORTED = 'the agent, or one on the way to it, does not report this: upgrade it';
 export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN, or pass -token';
 const APP_CONCURRENCY = 8;
+/** The header `Date` has whole seconds, so the middle of its second is off by this much at most. */
+const HALF_SECOND_MS = 500;
 const PAGE_SIZE = 1_000;
 const PLUGIN_CONCURRENCY = 4;
 /** No region has this namespace, so only a rule for all namespaces gives access to it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
 
-const { text } = untrusted;
 const LEADER = v.string('the response is not an address');
-const VOLUME = lenient.object({ ID: text, NodeID: text, NodeStatus: text });
-const JOB = lenient.object({
-  Namespace: text,
-  ID: text,
-  ParentID: text,
-  Status: text,
-  Reason: text,
-  Cause: v.optional(lenient.object({ Kind: text, Summary: text })),
-  Task: text,
-  Volume: v.optional(VOLUME),
-  AllocID: text,
-  ChildID: text,
-  DeploymentID: text,
-  Group: text,
-  Periodic: lenient.flag,
-  SubmitTime: untrusted.number,
-});
-const JOBS = v.array(JOB, 'the response is not a list');
-
-/** The health of a job. */
-export type HealthRow = v.InferOutput<typeof JOB>;
-
-function launchOf({ Periodic, ChildID }: HealthRow): UnhealthyJob['launch'] {
-  if (Periodic) return 'periodic';
-  return ChildID === '' ? 'direct' : 'dispatch';
-}
-
-export const unhealthyIn = (rows: readonly HealthRow[]): readonly UnhealthyJob[] =>
-  rows
-    // A parent has the health of its last run, and earlier runs no longer matter.
-    .filter((job) => job.ParentID === '' && job.Status !== 'healthy')
-    // A deployment names a task only if a check of it does not pass.
-    .filter((job) => job.Status !== 'deploying' || job.Task !== '')
-    .map((job) => ({
-      namespace: job.Namespace,
-      id: job.ID,
-      status: job.Status,
-      reason: job.Reason,
-      cause: job.Cause,
-      volume: job.Volume,
-      launch: launchOf(job),
-    }));
 
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
 export class RegionReader {
@@ -131,10 +74,9 @@ export class RegionReader {
     return this.deadline.attempt(async (options) => {
       const sentMs = Date.now();
       const { header, body } = await this.client.download('/v1/status/leader', { stale: true }, options);
-      // The header has whole seconds.
-      const date = offsetOfReply(Date.parse(header('date') ?? '') + 500, sentMs, Date.now());
+      const date = offsetOfReply(Date.parse(header('date') ?? '') + HALF_SECOND_MS, sentMs, Date.now());
       const address = decodeValue(LEADER, await json(body));
-      return { address, clock: date && { ...date, errorMs: date.errorMs + 500 } };
+      return { address, clock: date && { ...date, errorMs: date.errorMs + HALF_SECOND_MS } };
     });
   }
 
@@ -203,8 +145,8 @@ export class RegionReader {
     return 'missing' in jobs ? jobs : { value: recordsIn(jobs.value) };
   }
 
-  /** A list of all namespaces silently omits those that the token may not see. */
-  async canSeeAllJobs(): Promise<Fact<unknown>> {
+  /** The fact is missing if the token may not see all namespaces, which a list of them would silently omit. */
+  async probeAllJobs(): Promise<Fact<unknown>> {
     return this.read('list-jobs and read-job in namespace "*"', (options) =>
       this.client
         .download('/v1/jobs/health', { namespace: ANY_NAMESPACE, stale: true }, options)
@@ -257,7 +199,7 @@ export class RegionReader {
     return this.#fetchPages('list-jobs and read-job', async (page, options) => {
       const query = { ...page, namespace: '*', status };
       const { header, body } = await this.client.download('/v1/jobs/health', query, options);
-      return { value: decodeValue(JOBS, await json(body)), nextToken: header('x-nomad-nexttoken') ?? '' };
+      return { value: decodeValue(HEALTH_ROWS, await json(body)), nextToken: header('x-nomad-nexttoken') ?? '' };
     });
   }
 
@@ -270,7 +212,7 @@ export class RegionReader {
 
   async #fetchPages<T>(
     permission: string,
-    read: (
+    fetchPage: (
       page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },
       options: RequestOptions,
     ) => Promise<Page<readonly T[] | null>>,
@@ -279,18 +221,20 @@ export class RegionReader {
     let next: string | undefined;
     do {
       const query = { stale: true, per_page: PAGE_SIZE, next_token: next };
-      const page = await this.read(permission, (options) => read(query, options));
-      if ('missing' in page) return page;
-      for (const item of page.value.value ?? []) items.push(item);
-      next = page.value.nextToken;
+      const fact = await this.read(permission, (options) => fetchPage(query, options));
+      if ('missing' in fact) return fact;
+      const page = fact.value;
+      for (const item of page.value ?? []) items.push(item);
+      next = page.nextToken;
     } while (next !== undefined && next !== '');
     return { value: items };
   }
 
-  protected read<T>(permission: string, read: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
+  protected read<T>(permission: string, request: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {
     return this.deadline.attempt((options) =>
-      read(options).catch(async (error: unknown) => {
+      request(options).catch(async (error: unknown) => {
         if (!(error instanceof UnexpectedResponse)) throw error;
+        // Nomad has no error codes. An unknown node is named in the body, and any other 404 is an unknown route.
         if (error.status === 404 && !/node/i.test(error.body)) throw new Error(NOT_SUPPORTED);
         if (error.status !== 403) throw error;
         this.#tokenProblem ??= this.#checkToken();
