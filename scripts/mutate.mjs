@@ -33,6 +33,8 @@ try {
   const [testCount, workers] = ['tests', 'workers'].map((name) => parseCount(name, values[name]));
   const graph = new ImportGraph(root);
   const { instrumented, mutants } = await instrument(selectSources(graph, positionals, values.since));
+  if (mutants.length === 0 && positionals.length > 0 && values.since === undefined)
+    throw new Error('The named lines have no code to mutate.');
   const findTests = (file) =>
     rankTests(graph.findDependents([file], { throughPrograms: false }), [file])
       .filter((test) => !values.unit || tierOf(test) === 'unit')

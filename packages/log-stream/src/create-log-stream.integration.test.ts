@@ -131,12 +131,16 @@ describe.each([
     },
   );
 
-  test.each(['AT&T <b>', 'a\tb', 'say "C:\\temp"'])('grep finds %j as it was logged, at any depth', async (text) => {
-    log.logger.info('flat', { text });
-    log.logger.info('nested', { order: { text } });
-    const found = await (await fetch(`${url}?follow=false&grep=${encodeURIComponent(text)}`)).text();
-    expect(found).toMatch(/flat.*\n.*nested/);
-  });
+  test.each(['AT&T <b>', 'a\tb', 'one\ntwo', 'in C:\\dir', 'say "C:\\temp"'])(
+    'grep finds %j as it was logged, at any depth',
+    async (text) => {
+      log.logger.info('flat', { text });
+      log.logger.info('nested', { order: { text } });
+      log.logger.info('listed', { orders: [{ text }], lists: [[text]] });
+      const found = await (await fetch(`${url}?follow=false&grep=${encodeURIComponent(text)}`)).text();
+      expect(found).toMatch(/flat.*nested.*listed/s);
+    },
+  );
 
   test('a record that is larger than the history becomes a gap, and displaces no other', async () => {
     for (const text of ['before', 'x'.repeat(200_000), 'after']) log.logger.info(text, { n: 1 });
@@ -201,6 +205,15 @@ describe.each([
     const own = create({ output: false });
     own.logger.error(new Error('direct') as never);
     expect(await (await fetch(`${await serve(own.handler())}/?follow=false`)).text()).toMatch(/\[ERROR\].*direct/);
+  });
+
+  test('a history that was opened earlier than the log has no gap before the first record', async () => {
+    const clock = new SimClock();
+    const history = new MemoryRing({ maxBytes: 1_000, maxAgeMs: 0 }, { clock });
+    await clock.advance(5);
+    const own = create({ output: false, history, clock });
+    expect(own.hub.nextSequence).toBe(history.firstSequence);
+    await own.close();
   });
 
   test('a history of the caller is written, served and closed once', async () => {

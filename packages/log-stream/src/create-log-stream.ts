@@ -92,7 +92,9 @@ export function createHub(options: LogStreamOptions): LogHub {
   });
   checkValues(options);
   const { level = 'info', errorStacks = true, clock = new SystemClock(), metrics = noMetrics } = options;
-  return new LogHubImpl({ ...options, level, errorStacks }, { clock, metrics });
+  // A history that is older than the hub would take the numbers between their starts for lost records.
+  const firstSequence = options.history === false ? undefined : options.history?.firstSequence;
+  return new LogHubImpl({ ...options, level, errorStacks }, { clock, metrics, firstSequence });
 }
 
 /** The second half of {@link createLogStream}: adds the output, the history and the handler to the hub. */

@@ -63,7 +63,7 @@ export const notificationsStatus = defineCommand({
       ['Last Failed Ping', failureText(status.PingFailure)],
     ]);
     const rows = findings.map(({ severity, check, subject }) => [severity, check, subject]);
-    const table = formatTable(['Severity', 'Check', 'Subject'], rows) || 'No reported finding holds';
+    const table = formatTable(['Severity', 'Check', 'Subject'], rows) || 'No alert is open';
     io.writeOut(formatted(flags, status) ?? `${summary}\n\n${table}\n`);
     return 0;
   },

@@ -8,6 +8,11 @@ const EDGE_FIELDS = ['type', 'name_or_index', 'to_node'] as const;
 const NAMED_TYPES: ReadonlySet<string> = new Set(['object', 'native', 'synthetic', 'closure']);
 const INDEXED_EDGES: ReadonlySet<string> = new Set(['element', 'hidden']);
 
+/** V8 cuts the content of a string off at this length. */
+const LONGEST_CONTENT = 1_024;
+/** An external string has only a header on the heap, which is smaller than this. */
+const HEADER_BYTES = 64;
+
 const NAMES = v.array(v.string());
 const fieldList = (needed: readonly string[]): v.GenericSchema<string[]> =>
   v.pipe(
@@ -43,6 +48,7 @@ export class HeapGraph {
   readonly #edges: Readonly<Record<(typeof EDGE_FIELDS)[number], Uint32Array>>;
   readonly #firstEdges: Float64Array;
   readonly #names: readonly string[];
+  readonly #cutNames = new Set<number>();
 
   /** @throws if the bytes are not a whole snapshot */
   constructor(read: ReadBytes) {
@@ -66,7 +72,10 @@ export class HeapGraph {
     }
     if (!isConsistent) throw new Error('it is damaged: its references do not match its objects');
     scanner.skipPast('"strings":[');
-    this.#names = scanner.readStrings((index) => isName[index] !== 0);
+    this.#names = scanner.readStrings(
+      (index) => isName[index] !== 0,
+      (index, bytes) => void (bytes >= LONGEST_CONTENT && this.#cutNames.add(index)),
+    );
   }
 
   typeOf(node: number): string {
@@ -80,6 +89,13 @@ export class HeapGraph {
 
   sizeOf(node: number): number {
     return this.#nodes.self_size[node] ?? 0;
+  }
+
+  /** Whether the node is a long string outside the heap whose size is not in the snapshot. Newer versions of V8 link to that. */
+  isUnsizedString(node: number): boolean {
+    if (this.sizeOf(node) >= HEADER_BYTES || !this.#cutNames.has(this.#nodes.name[node] ?? 0)) return false;
+    const sizes = this.edgesOf(node, (target) => this.typeOf(target) === 'native');
+    return this.typeOf(node) === 'string' && sizes.next().done === true;
   }
 
   /** @param isWanted - selects edges by their target */

@@ -72,3 +72,16 @@ test.each([
 ])('%s is refused', (_, text, reason) => {
   expect(() => graphOf(text)).toThrow(reason);
 });
+
+test('a long string outside the heap counts as the least that it can be, unless it is the source of a module', () => {
+  const external = { type: 'string', name: 'x'.repeat(1_024), size: 24 };
+  const root = {
+    edges: [
+      ['texts', 1],
+      ['source', 2, 'internal'],
+    ],
+  } as const;
+  expect(pathsOf([root, external, external])).toEqual([
+    { bytes: 1_031_937, count: 1, className: '(string)', path: '.texts' },
+  ]);
+});

@@ -28,6 +28,8 @@ const MAX_DEPTH = 32;
 const MAX_KEYS = 1_000;
 const MAX_STEPS = 1_000_000;
 const SHOWN_STEPS = 8;
+/** Node.js keeps a string that it makes from a buffer outside the heap from this size on, so an unsized string counts this much. */
+const EXTERNAL_STRING_BYTES = 1_031_913;
 const UNREACHED = -1;
 /** V8's references that say nothing to a programmer. */
 const SILENT_EDGES: ReadonlySet<string> = new Set(['elements', 'properties', 'table', 'context', 'previous']);
@@ -67,6 +69,7 @@ function chargeSteps(graph: HeapGraph): Step[] {
   };
   // Chains through the program's own objects are preferred to those through V8's roots and compiled code.
   for (let queue = [0], later: number[] = []; queue.length > 0; [queue, later] = [later, []]) {
+    const isOfProgram = queue[0] === 0;
     for (const node of queue) {
       const parent = steps[stepOf[node] ?? 0] ?? root;
       for (const edge of graph.edgesOf(node, (target) => stepOf[target] === UNREACHED)) {
@@ -76,6 +79,8 @@ function chargeSteps(graph: HeapGraph): Step[] {
         const step = stepBelow(parent, label, target);
         stepOf[target] = step.id;
         step.bytes += graph.sizeOf(target);
+        // The sources of Node.js's own modules are external strings too, but small ones.
+        if (isOfProgram && edge.name !== 'source' && graph.isUnsizedString(target)) step.bytes += EXTERNAL_STRING_BYTES;
         if (label !== '') step.count += 1;
         const isEngine = node === 0 ? graph.typeOf(target) === 'synthetic' : ENGINE_TYPES.has(graph.typeOf(target));
         (isEngine ? later : queue).push(target);

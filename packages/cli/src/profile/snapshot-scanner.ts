@@ -64,8 +64,11 @@ export class SnapshotScanner {
     return Object.fromEntries(table) as Record<Field, Column>;
   }
 
-  /** Reads the rest of an array of strings. Wanted ones are shortened and keep their escapes; the others are empty. */
-  readStrings(isWanted: (index: number) => boolean): string[] {
+  /**
+   * Reads the rest of an array of strings. Wanted ones are shortened and keep their escapes; the others are empty.
+   * @param onLength - gets the length in bytes of each string
+   */
+  readStrings(isWanted: (index: number) => boolean, onLength: (index: number, bytes: number) => void): string[] {
     const strings: string[] = [];
     const start = Buffer.alloc(MAX_NAME_BYTES);
     for (let between = this.#next(); between !== CLOSING_BRACKET; between = this.#next()) {
@@ -73,9 +76,11 @@ export class SnapshotScanner {
       let length = 0;
       for (let byte = this.#next(), isEscaped = false; isEscaped || byte !== QUOTE; byte = this.#next()) {
         isEscaped = !isEscaped && byte === BACKSLASH;
-        if (length < MAX_NAME_BYTES) length = start.writeUInt8(byte, length);
+        if (length < MAX_NAME_BYTES) start[length] = byte;
+        length += 1;
       }
-      strings.push(isWanted(strings.length) ? start.toString('utf8', 0, length) : '');
+      onLength(strings.length, length);
+      strings.push(isWanted(strings.length) ? start.toString('utf8', 0, Math.min(length, MAX_NAME_BYTES)) : '');
     }
     return strings;
   }

@@ -10,7 +10,7 @@ export const createInstallSession = (client: ApiClient, io: CliIo): InstallSessi
   print: (line) => io.writeOut(`${line}\n`),
   interruptibly: async (trial) => {
     const stop = new AbortController();
-    const restore = io.onInterrupt(() => stop.abort(new Error('Interrupted, so the trial has not run to its end.')));
+    const restore = io.onInterrupt(() => stop.abort(new Error('Interrupted before the test on the node had ended.')));
     try {
       return await trial(stop.signal);
     } finally {

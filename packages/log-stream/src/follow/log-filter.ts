@@ -105,20 +105,23 @@ function hasMember(parent: unknown, path: string, text: string): boolean {
   });
 }
 
-const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '\\': '\\' };
+const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '"': '"', '\\': '\\' };
+/** An object is printed as JSON, and a list quotes that again, so a value can have several layers of escapes. */
+const MAX_ESCAPE_LAYERS = 3;
 
-/** A line escapes the quotes and control characters of values, which a reader searches for as they were logged. */
-function searchedTexts(record: PublishedRecord): readonly string[] {
-  const text = contentOf(record.line({ json: false, location: false }));
-  if (!text.includes('\\')) return [text];
-  const unquoted = text.replaceAll('\\"', '"');
-  // Nested objects are printed as JSON, which has further escapes.
-  const decoded = unquoted.replaceAll(
-    /\\(?:u([\da-f]{4})|([nrt"\\]))/g,
-    (_, code: string | undefined, letter: string) =>
-      code === undefined ? (ESCAPED[letter] ?? '"') : String.fromCharCode(Number.parseInt(code, 16)),
+const withoutEscapes = (text: string): string =>
+  text.replaceAll(/\\(?:u([\da-f]{4})|([nrt"\\]))/g, (escape, code: string | undefined, letter: string) =>
+    code === undefined ? (ESCAPED[letter] ?? escape) : String.fromCharCode(Number.parseInt(code, 16)),
   );
-  return [...new Set([text, unquoted, decoded])];
+
+/** A line escapes and indents the text of values, which a reader searches for as it was logged. */
+function searchedTexts(record: PublishedRecord): readonly string[] {
+  const line = contentOf(record.line({ json: false, location: false }));
+  if (!/[\\\n]/.test(line)) return [line];
+  let text = line.replaceAll(/\n {2}(?:\| )?/g, '\n').replaceAll('\\"', '"');
+  const texts = new Set([line, text]);
+  for (let layer = 0; layer < MAX_ESCAPE_LAYERS; layer += 1) texts.add((text = withoutEscapes(text)));
+  return [...texts];
 }
 
 function matchesText(pattern: TextPattern, record: PublishedRecord): boolean | 'unknown' {

@@ -35,6 +35,8 @@ export interface LogHubDeps {
   readonly metrics?: Metrics;
   /** Default: the two formats of hclog. */
   readonly formats?: LineFormats;
+  /** The number of the first record. Default: the time in microseconds. */
+  readonly firstSequence?: number | undefined;
 }
 
 /** Number of stack frames from `accept` to the caller of the log method. */
@@ -76,12 +78,12 @@ export class LogHubImpl implements LogHub, RecordIntake {
   #locationRank = NOBODY;
   #publishing = false;
 
-  constructor(options: LogHubOptions, { clock, metrics = noMetrics, formats }: LogHubDeps) {
+  constructor(options: LogHubOptions, { clock, metrics = noMetrics, formats, firstSequence }: LogHubDeps) {
     const time = new LocalTime(options.zoneOffsetMinutes);
     this.#clock = clock;
     this.#metrics = metrics;
     this.#levels = new LoggerLevels({ clock, onChange: () => this.#computeRanks() });
-    this.#nextSequence = Math.floor(clock.now()) * 1_000;
+    this.#nextSequence = firstSequence ?? Math.floor(clock.now()) * 1_000;
     this.formats = formats ?? { text: textFormat(time), json: jsonFormat(time) };
     this.#sinkStyle = { json: options.json ?? false, location: options.includeLocation ?? false };
     this.#level = options.level;

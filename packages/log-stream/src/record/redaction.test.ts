@@ -270,7 +270,11 @@ test('the keys of Steppe and pairs in the style of Go are redacted', () => {
     gossip: { encrypt: 'hidden' },
     env: [{ Name: 'DB_PASSWORD', Value: 'hidden' }],
   });
-  logger.info('m', { Key: 'token', Value: 'hidden' });
+  const others = [
+    { NAME: 'password', VALUE: 'hidden' },
+    { Name: 'Authorization', Values: ['hidden'] },
+  ];
+  logger.info('m', { Key: 'token', Value: 'hidden', others });
   expect(lines.join('')).not.toContain('hidden');
   expect(lines).toHaveLength(2);
 });

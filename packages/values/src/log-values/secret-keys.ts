@@ -30,6 +30,7 @@ const HARMLESS = /(?:next|page|continuation|per)[-_]?token$|[-_]at$|(?:file|path
  * `maxTokens`.
  */
 const NUMERIC_SECRET = /(?:pass(?:w(?:or)?d|phrase|code)|pwd|token|secret|api[-_]?key)$/i;
+const VALUE_KEYS: ReadonlySet<string> = new Set(['value', 'Value', 'VALUE', 'values', 'Values']);
 const MIN_KEY_LENGTH = 16;
 
 export const isCredentialHeader = (name: string): boolean =>
@@ -47,11 +48,11 @@ export function secretFrom(key: string): Place {
 export const namesSecret = (name: unknown): boolean =>
   typeof name === 'string' && /^[\w.-]{1,64}$/.test(name) && secretFrom(name) === PLACE.plain;
 
-export const isValueKey = (key: string): boolean => key === 'value' || key === 'Value';
+export const isValueKey = (key: string): boolean => VALUE_KEYS.has(key);
 
 /** Whether the member `value` of an object is secret, because its `name` or `key` says so. */
 export const isSecretPair = (read: (key: string) => unknown): boolean =>
-  ['name', 'key', 'Name', 'Key'].some((key) => namesSecret(read(key)));
+  ['name', 'key', 'Name', 'Key', 'NAME', 'KEY'].some((key) => namesSecret(read(key)));
 
 export const isSecretNumber = (key: string, value: unknown): boolean =>
   (typeof value === 'number' || typeof value === 'bigint') && NUMERIC_SECRET.test(key);
