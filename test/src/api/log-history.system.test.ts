@@ -139,7 +139,8 @@ describe('an agent with a log ring', () => {
     const from = oldest['@seq'] - 1_000;
     const stream = await open(`since=seq:${from}&follow=false`, EVENTS);
     const [gap, ...rest] = eventsOf(await stream.readAll());
-    const lost = `{"from":${from},"lost":1000,"to":${oldest['@seq'] - 1}}`;
+    const reason = 'records of an earlier run were lost in a crash, or have been deleted';
+    const lost = `{"from":${from},"lost":1000,"reason":"${reason}","to":${oldest['@seq'] - 1}}`;
     expect(gap).toEqual({ id: oldest['@seq'] - 1, text: `event: gap\ndata: ${lost}` });
     expect(rest.at(-1)?.id).toBe(object['@seq']);
   });

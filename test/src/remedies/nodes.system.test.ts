@@ -138,7 +138,7 @@ cluster.describe('the remedies for nodes', () => {
 
   test('a disabled fingerprinter', () =>
     cluster.cure('nodes.resources/exhausted', {
-      stage: () => c1(reconfigure('s/^  options {/&\\n "fingerprint.denylist" = "memory"/')),
+      stage: () => c1(reconfigure('s/^client {/&\\n options = { "fingerprint.denylist" = "memory" }/')),
       alongside: ['agents.health'],
       follow: () => c1(reconfigure('/fingerprint.denylist/d')),
     }));
@@ -161,7 +161,7 @@ cluster.describe('the remedies for nodes', () => {
   test('a container engine that fails', () =>
     cluster.cure('nodes.drivers/unhealthy', {
       stage: async () => {
-        await c1(reconfigure('/^plugin "docker"/{n;s|$|\\n endpoint = "tcp://127.0.0.1:8200"|}'));
+        await c1(reconfigure('$a plugin "docker" { config { endpoint = "tcp://127.0.0.1:8200" } }'));
         await eventually(async () => expect(await s1('steppe node status c1')).toMatch(/Driver Status.*docker/));
         await c1('touch broken');
       },

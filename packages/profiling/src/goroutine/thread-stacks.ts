@@ -3,29 +3,12 @@ import { raceDeadline } from '@steppe/runtime/internal';
 import type { Runtime } from 'node:inspector';
 import { isMainThread } from 'node:worker_threads';
 import { withMainSession } from '../inspector/inspector-session.js';
+import { READ_STACK } from '../inspector/read-stack.js';
 import { WorkerSessions, type WorkerSession } from '../inspector/worker-sessions.js';
 import type { CallFrame } from '../stack/source-positions.js';
 
 /** A worker answers between two instructions of JavaScript, but not during a system call. */
 const ANSWER_MS = 1_000;
-
-/** A busy worker evaluates this on top of its stack, so it needs neither a CPU profiler nor a pause. */
-const READ_STACK = `(() => {
-  const { stackTraceLimit, prepareStackTrace } = Error;
-  Error.stackTraceLimit = 34;
-  Error.prepareStackTrace = (_error, sites) => sites;
-  try {
-    return new Error().stack.slice(2).map((site) => ({
-      functionName: site.getFunctionName() ?? '',
-      url: site.getFileName() ?? '',
-      lineNumber: site.getLineNumber() - 1,
-      columnNumber: site.getColumnNumber() - 1,
-      start: { lineNumber: site.getEnclosingLineNumber() - 1, columnNumber: site.getEnclosingColumnNumber() - 1 },
-    }));
-  } finally {
-    Object.assign(Error, { stackTraceLimit, prepareStackTrace });
-  }
-})()`;
 
 export interface ThreadStack {
   readonly thread: string;
@@ -47,10 +30,12 @@ export async function readWorkerStacks(clock: Clock): Promise<readonly ThreadSta
   });
 }
 
+/** A busy worker evaluates the expression on top of its stack, so this needs neither a CPU profiler nor a pause. */
 async function readStack(worker: WorkerSession, clock: Clock): Promise<readonly CallFrame[] | undefined> {
   const evaluate = (): Promise<unknown> =>
-    worker.call('Runtime.evaluate', { expression: READ_STACK, returnByValue: true, silent: true });
+    worker.call('Runtime.evaluate', { expression: `${READ_STACK}(1)`, silent: true });
   const reply = await raceDeadline({ clock, timeoutMs: ANSWER_MS }, evaluate).catch(() => undefined);
-  const calls: unknown = (reply as Runtime.EvaluateReturnType | undefined)?.result.value;
+  const text: unknown = (reply as Runtime.EvaluateReturnType | undefined)?.result.value;
+  const calls: unknown = typeof text === 'string' ? JSON.parse(text) : undefined;
   return Array.isArray(calls) ? calls : undefined;
 }

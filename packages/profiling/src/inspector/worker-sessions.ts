@@ -1,6 +1,6 @@
-import { errorMessage } from '@steppe/values';
 import type { NodeWorker } from 'node:inspector';
 import type { Session } from 'node:inspector/promises';
+import { TERMINATED } from './read-stack.js';
 
 interface PendingCall {
   readonly resolve: (result: unknown) => void;
@@ -35,13 +35,14 @@ export class WorkerSession {
     const { id, result, error } = JSON.parse(message) as {
       readonly id?: number;
       readonly result?: unknown;
-      readonly error?: unknown;
+      readonly error?: { readonly message: string };
     };
     if (id === undefined) return;
+    if (error?.message === TERMINATED) this.call('Runtime.terminateExecution').catch(() => undefined);
     const pending = this.#pending.get(id);
     this.#pending.delete(id);
     if (error === undefined) pending?.resolve(result);
-    else pending?.reject(new Error(errorMessage(error)));
+    else pending?.reject(new Error(error.message));
   }
 
   detach(): void {

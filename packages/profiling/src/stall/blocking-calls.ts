@@ -1,6 +1,6 @@
 import { syncBuiltinESMExports } from 'node:module';
 import { runInThisContext } from 'node:vm';
-import { READ_STACK } from './stall-worker.js';
+import { READ_STACK } from '../inspector/read-stack.js';
 
 /** The stack of the blocking call that is running, as JSON in shared memory. Its length is 0 if there is none. */
 export interface AnnouncedCall {

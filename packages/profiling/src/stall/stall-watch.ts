@@ -6,11 +6,12 @@ import { threadId, Worker } from 'node:worker_threads';
 import type { Contentions } from '../contention/contention-profile.js';
 import { frameTitle } from '../format/shown-stack.js';
 import { OWN_THREAD, STALL_THREAD } from '../inspector/inspector-session.js';
+import { READ_STACK } from '../inspector/read-stack.js';
 import { loadSourceMaps, type CallFrame, type SourcePositions } from '../stack/source-positions.js';
 import type { Frame, StackSample } from '../stack/stack-profile.js';
 import { StackTotals } from '../stack/stack-totals.js';
 import { wrapBlockingCalls } from './blocking-calls.js';
-import { AFTER_NATIVE_CODE, READ_STACK, STALL_WORKER } from './stall-worker.js';
+import { AFTER_NATIVE_CODE, STALL_WORKER } from './stall-worker.js';
 
 export interface StallWatchOptions {
   /** Minimum duration of a stall in milliseconds; default 1,000. 0 disables the recording. */

@@ -1,25 +1,4 @@
-/**
- * A function that returns the stack of its caller as JSON, without the innermost `skipped` frames. A frame that has only
- * just been entered is marked, because V8 serves interrupts there. It is at the parenthesis after the function's name.
- */
-export const READ_STACK = String.raw`((skipped) => {
-  const { prepareStackTrace, stackTraceLimit } = Error;
-  try {
-    Error.stackTraceLimit = 64;
-    Error.prepareStackTrace = (_, sites) => sites;
-    return JSON.stringify(new Error().stack.slice(1 + skipped).map((site) => {
-      const [functionName, line, column] = [site.getFunctionName() ?? '', site.getLineNumber(), site.getColumnNumber()];
-      const offset = line === site.getEnclosingLineNumber() ? column - site.getEnclosingColumnNumber() : -1;
-      const isEntered = [0, functionName.length, functionName.length + 9].some((at) => at === offset || at + 6 === offset);
-      return { functionName, url: site.getFileName() ?? '', lineNumber: line - 1, columnNumber: column - 1, isEntered };
-    }));
-  } catch {
-    return '[]';
-  } finally {
-    Error.prepareStackTrace = prepareStackTrace;
-    Error.stackTraceLimit = stackTraceLimit;
-  }
-})`;
+import { TERMINATED } from '../inspector/read-stack.js';
 
 /** The innermost frame of a stack that could only be read when the stall was over. */
 export const AFTER_NATIVE_CODE = '(after native code or garbage collection)';
@@ -97,13 +76,19 @@ function evaluate() {
   session.connectToMainThread();
   const [method, params] = ['Runtime.evaluate', { expression, silent: true }];
   return new Promise((resolve) => {
-    const answer = (result) => resolve(result?.result?.value);
-    if (threadId === 0) return session.post(method, params, (_, result) => answer(result));
+    const answer = (error, result, post) => {
+      if (error?.message.endsWith('${TERMINATED}')) post('Runtime.terminateExecution');
+      resolve(result?.result?.value);
+    };
+    if (threadId === 0) return session.post(method, params, (error, result) => answer(error, result, (next) => session.post(next)));
     // The inspector of a worker is only reached through that of the main thread.
-    session.on('NodeWorker.receivedMessageFromWorker', ({ params }) => answer(JSON.parse(params.message).result));
+    const send = (sessionId, message) => session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify(message) });
+    session.on('NodeWorker.receivedMessageFromWorker', ({ params: { sessionId, message } }) => {
+      const { error, result } = JSON.parse(message);
+      answer(error, result, (next) => send(sessionId, { id: 2, method: next }));
+    });
     session.on('NodeWorker.attachedToWorker', ({ params: { sessionId, workerInfo } }) => {
-      if (!workerInfo.title.startsWith('[worker ' + threadId + ']')) return;
-      session.post('NodeWorker.sendMessageToWorker', { sessionId, message: JSON.stringify({ id: 1, method, params }) });
+      if (workerInfo.title.startsWith('[worker ' + threadId + ']')) send(sessionId, { id: 1, method, params });
     });
     session.post('NodeWorker.enable', { waitForDebuggerOnStart: false });
     setTimeout(resolve, 5_000);

@@ -76,3 +76,8 @@ test.concurrent('the code that ran when the process was suspended is not blamed'
   expect(block).toContain('(process suspended or starved of CPU)');
   expect(JSON.stringify(records) + stderr()).not.toContain('innocent');
 });
+
+test.concurrent('the timeout of a script still ends it if it expires while the stack is being read', async () => {
+  const { records } = await stall('timeout').outcome();
+  expect(records).toContainEqual(expect.objectContaining({ message: 'ERR_SCRIPT_EXECUTION_TIMEOUT' }));
+});

@@ -3,6 +3,7 @@
 import { RecordingLogger } from '@steppe/runtime/simulation';
 import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { runInThisContext } from 'node:vm';
 import { Worker } from 'node:worker_threads';
 import { createProfiler } from '../create-profiler.js';
 
@@ -21,6 +22,20 @@ const STALLS: Readonly<Record<string, () => unknown>> = {
   },
   exec: function callChild(): void {
     execFileSync('sleep', ['2']); // callChild
+  },
+  // The reading of the stack begins with this getter, and so is still running when the script's time is over.
+  timeout: function runScript(): void {
+    const { prepareStackTrace } = Error;
+    const get = (): never => {
+      Reflect.defineProperty(Error, 'prepareStackTrace', { value: prepareStackTrace, writable: true });
+      for (;;);
+    };
+    Reflect.defineProperty(Error, 'prepareStackTrace', { get, configurable: true });
+    try {
+      runInThisContext('for (;;);', { timeout: 2_000 });
+    } catch (error) {
+      logger.info((error as { readonly code: string }).code);
+    }
   },
   suspend: function innocent(): void {
     spawnSync('sh', ['-c', 'kill -STOP $PPID; sleep 3; kill -CONT $PPID']);
