@@ -117,7 +117,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
       async (page) => {
         await page.route(/v1\/(jobs\/health|nodes\/counts)/, (route) => route.fulfill({ status: 404 }));
         await page.goto(`${agent.url}/ui/`);
-        await page.getByText('The health of jobs cannot be read.').waitFor();
+        await page.getByText('The health of jobs and nodes cannot be read.').waitFor();
         await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
         await page.getByRole('row', { name: /^mailer running/ }).waitFor();
         await eventually(async () => expect(await page.locator('main .tone-success').count()).toBe(0));

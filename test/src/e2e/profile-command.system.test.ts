@@ -28,7 +28,7 @@ describe('steppe profile', () => {
     const { code, text } = await whileAsked(agent, () => profile('cpu', 'cpu.pb.gz', '-seconds=1', '-top=3'));
     expect([code, text]).toEqual([
       0,
-      expect.stringMatching(/^Profile written to \S+cpu\.pb\.gz\n\ncpu: \S+ over [1-9]/),
+      expect.stringMatching(/^Profile written to \S+cpu\.pb\.gz\n\n(?:# .*\n)+cpu: \S+ over [1-9]/),
     ]);
     expect(text).toMatch(/, \d of \d+ functions\nFlat +Flat% +Cum +Cum% +Function\n(.+%.+\n){1,3}$/);
     expect(statSync(file('cpu.pb.gz')).mode & 0o777).toBe(0o600);
@@ -42,7 +42,8 @@ describe('steppe profile', () => {
   test('takes each kind of snapshot, and a trace', async () => {
     const outcomes = await Promise.all(LOOKUPS.map((kind) => profile(kind, `${kind}.pb.gz`)));
     for (const [i, kind] of LOOKUPS.entries()) {
-      expect([kind, outcomes[i]?.code, outcomes[i]?.text]).toEqual([kind, 0, expect.stringContaining(' functions\n')]);
+      const table = expect.stringContaining(kind === 'goroutine' ? ' places\n' : ' functions\n');
+      expect([kind, outcomes[i]?.code, outcomes[i]?.text]).toEqual([kind, 0, table]);
       expect(decodePprof(readFileSync(file(`${kind}.pb.gz`))).sampleTypes).not.toEqual([]);
     }
     const trace = await profile('trace', 'trace.json');
