@@ -8,7 +8,11 @@ const cluster = new Cluster({ hasAcl: true, defaults: { config: 'profiling { sta
 const server = cluster.addServer({ name: 'server' });
 const worker = cluster.addWorker({ name: 'worker', servers: [server.host] });
 
-beforeAll(() => cluster.start());
+beforeAll(async () => {
+  await cluster.start();
+  // A node can be ready before it has opened the connection that forwarded requests use.
+  await eventually(() => server.json('/v1/agent/log-level?node_id=worker'));
+});
 afterAll(() => cluster.stop());
 
 test.each([
