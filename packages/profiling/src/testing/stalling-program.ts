@@ -25,7 +25,7 @@ const STALLS: Readonly<Record<string, () => unknown>> = {
   },
   // The reading of the stack begins with this getter, and so is still running when the script's time is over.
   timeout: function runScript(): void {
-    const { prepareStackTrace } = Error;
+    const prepareStackTrace: unknown = Reflect.get(Error, 'prepareStackTrace');
     const get = (): never => {
       Reflect.defineProperty(Error, 'prepareStackTrace', { value: prepareStackTrace, writable: true });
       for (;;);
