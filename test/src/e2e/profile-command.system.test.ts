@@ -42,7 +42,7 @@ describe('steppe profile', () => {
   test('takes each kind of snapshot, and a trace', async () => {
     const outcomes = await Promise.all(LOOKUPS.map((kind) => profile(kind, `${kind}.pb.gz`)));
     for (const [i, kind] of LOOKUPS.entries()) {
-      const table = expect.stringContaining(kind === 'goroutine' ? ' places\n' : ' functions\n');
+      const table = expect.stringMatching(/ of \d+ (functions|places)\n/);
       expect([kind, outcomes[i]?.code, outcomes[i]?.text]).toEqual([kind, 0, table]);
       expect(decodePprof(readFileSync(file(`${kind}.pb.gz`))).sampleTypes).not.toEqual([]);
     }

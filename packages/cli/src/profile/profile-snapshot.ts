@@ -62,7 +62,12 @@ const describeRetainers = (file: string, top: number): Promise<string> =>
   withErrorPrefix(`Error reading ${file}: `, async () => {
     const rows = retainingPaths(await readGraph(file))
       .slice(0, top)
-      .map(({ bytes, count, className, path }) => [formatBytes(bytes), `${count}`, className, path]);
+      .map(({ bytes, isLowerBound, count, className, path }) => [
+        `${isLowerBound ? 'at least ' : ''}${formatBytes(bytes)}`,
+        `${count}`,
+        className,
+        path,
+      ]);
     return `${formatColumns([['Retained', 'Objects', 'Class', 'Path'], ...rows])}\n`;
   });
 

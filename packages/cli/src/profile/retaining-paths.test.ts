@@ -41,8 +41,8 @@ const HEAP: readonly FakeObject[] = [
 
 test('adds up the elements of a collection, ignores weak references, and shows no content of strings', () => {
   expect(pathsOf(HEAP)).toEqual([
-    { bytes: 1_000, count: 2, className: 'Session', path: '.store.sessions[Session]' },
-    { bytes: 500, count: 1, className: '(string)', path: '.a\\"]\\\\' },
+    { bytes: 1_000, isLowerBound: false, count: 2, className: 'Session', path: '.store.sessions[Session]' },
+    { bytes: 500, isLowerBound: false, count: 1, className: '(string)', path: '.a\\"]\\\\' },
   ]);
 });
 
@@ -82,6 +82,6 @@ test('a long string outside the heap counts as the least that it can be, unless 
     ],
   } as const;
   expect(pathsOf([root, external, external])).toEqual([
-    { bytes: 1_031_937, count: 1, className: '(string)', path: '.texts' },
+    { bytes: 1_031_937, isLowerBound: true, count: 1, className: '(string)', path: '.texts' },
   ]);
 });

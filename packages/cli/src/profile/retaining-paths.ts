@@ -3,6 +3,8 @@ import type { HeapEdge, HeapGraph } from './heap-graph.js';
 /** The objects that are reached along one chain of references, whatever their indexes, and the smaller things below them. */
 export interface RetainingPath {
   readonly bytes: number;
+  /** Whether the chain leads to external strings whose sizes the snapshot lacks, so that it may retain far more. */
+  readonly isLowerBound: boolean;
   /** The number of objects at the end of the chain, and the class of the first. */
   readonly count: number;
   readonly className: string;
@@ -19,6 +21,7 @@ interface Step {
   children?: Map<string, Step>;
   bytes: number;
   count: number;
+  isLowerBound?: boolean;
 }
 
 /** A step with a smaller share of the whole counts towards its parent. */
@@ -43,10 +46,14 @@ export function retainingPaths(graph: HeapGraph): RetainingPath[] {
   const paths: RetainingPath[] = [];
   // Children come after their parents.
   for (const step of steps.toReversed()) {
-    const { bytes, count, parent, firstNode } = step;
+    const { bytes, count, parent, firstNode, isLowerBound = false } = step;
     if (parent === undefined) continue;
-    if (bytes < least) parent.bytes += bytes;
-    else paths.push({ bytes, count, className: classOf(graph, firstNode), path: pathOf(step) });
+    if (bytes < least) {
+      parent.bytes += bytes;
+      parent.isLowerBound ||= isLowerBound;
+    } else {
+      paths.push({ bytes, isLowerBound, count, className: classOf(graph, firstNode), path: pathOf(step) });
+    }
   }
   return paths.sort((a, b) => b.bytes - a.bytes);
 }
@@ -80,7 +87,10 @@ function chargeSteps(graph: HeapGraph): Step[] {
         stepOf[target] = step.id;
         step.bytes += graph.sizeOf(target);
         // The sources of Node.js's own modules are external strings too, but small ones.
-        if (isOfProgram && edge.name !== 'source' && graph.isUnsizedString(target)) step.bytes += EXTERNAL_STRING_BYTES;
+        if (isOfProgram && edge.name !== 'source' && graph.isUnsizedString(target)) {
+          step.bytes += EXTERNAL_STRING_BYTES;
+          step.isLowerBound = true;
+        }
         if (label !== '') step.count += 1;
         const isEngine = node === 0 ? graph.typeOf(target) === 'synthetic' : ENGINE_TYPES.has(graph.typeOf(target));
         (isEngine ? later : queue).push(target);
