@@ -119,7 +119,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the overview and the list o
         await page.goto(`${agent.url}/ui/`);
         await page.getByText('The health of jobs and nodes cannot be read.').waitFor();
         await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
-        await page.getByRole('row', { name: /^mailer running/ }).waitFor();
+        await page.getByText('The agent responded with status 404.', { exact: true }).waitFor();
         await eventually(async () => expect(await page.locator('main .tone-success').count()).toBe(0));
       },
       { expected: /404/ },
