@@ -45,6 +45,8 @@ export type ClientErrorDetail =
   | { readonly code: 'CLIENT_DISK_REJECTED' }
   /** An ephemeral disk cannot be sent to another node. The message says why. */
   | { readonly code: 'CLIENT_DISK_UNREADABLE' }
+  /** The files of a host volume cannot be read or replaced. The message says why. */
+  | { readonly code: 'CLIENT_VOLUME_REFUSED' }
   /** A port is not declared, is not the allocation's own, or accepts no connection. The message says which. */
   | { readonly code: 'CLIENT_PORT_UNAVAILABLE'; readonly label: string }
   /** The task is not running. Message: `Task "<name>" is not running`. */

@@ -1,5 +1,5 @@
 import { ClientRuntime } from '@steppe/client/di';
-import { UsageSampler } from '@steppe/client/internal';
+import { UsageSampler, VolumeTransfers } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { apiError } from '@steppe/http';
 import { Clock, namedLogger, optional, provide } from '@steppe/runtime/di';
@@ -8,6 +8,7 @@ import { ClientAllocationRoutes } from '../routes/client/client-allocation-route
 import { ClientFilesRoutes } from '../routes/client/client-files-routes.js';
 import { ClientNodeRoutes } from '../routes/client/client-node-routes.js';
 import { ClientUsageRoutes } from '../routes/client/client-usage-routes.js';
+import { ClientVolumeRoutes } from '../routes/client/client-volume-routes.js';
 import { CommandRoutes } from '../routes/client/command-routes.js';
 import { TaskProfileRoutes } from '../routes/client/task-profile-routes.js';
 import { PortRoutes } from '../routes/client/port-routes.js';
@@ -61,6 +62,11 @@ export const clientRoutesModule = new ContainerModule(({ bind }) => {
     bind(HttpRouteContribution),
     { client: optional(ClientRuntime), sampler: optional(UsageSampler) },
     ({ client, sampler }) => new ClientUsageRoutes({ client: ofRole(client), sampler }),
+  );
+  provide(
+    bind(HttpRouteContribution),
+    { transfers: optional(VolumeTransfers) },
+    ({ transfers }) => new ClientVolumeRoutes(ofRole(transfers)),
   );
 });
 

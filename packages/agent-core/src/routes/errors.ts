@@ -26,6 +26,7 @@ export const AGENT_ERRORS = {
     status: 400,
     text: (task: string, reason: string) => `cannot profile task ${JSON.stringify(task)}: ${reason}`,
   },
+  VOLUME_TRANSFER_REFUSED: { status: 409, text: (reason: string) => reason },
   ALLOC_ID_MISSING: { status: 400, text: 'must provide a valid alloc id' },
   ALLOC_TASK_MISSING: { status: 400, text: 'must provide task name' },
   ALLOC_TASK_UNKNOWN: { status: 404, text: (task: string) => `unknown task name "${task}"` },

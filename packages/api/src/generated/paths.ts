@@ -4258,6 +4258,13 @@ export interface VersionTagResponse {
   TaggedTime: number;
 }
 
+export interface VolumeFiles {
+  Allocations: readonly string[];
+  IsDirectory: boolean;
+  IsEmpty: boolean;
+  IsHeld: boolean;
+}
+
 export interface VolumeMount {
   Destination: string;
   PropagationMode: string;
@@ -5624,6 +5631,83 @@ export interface Paths {
         stale?: boolean;
       };
       reply: UsageHistory;
+    };
+  };
+  '/v1/client/volume/{name}': {
+    /** Read whether a host volume has files, is held, or is in use. */
+    get: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: VolumeFiles;
+    };
+  };
+  '/v1/client/volume/{name}/archive': {
+    /** Download the files of a host volume as a tar archive, which a report in JSON follows. */
+    get: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
+        /** ALLOCATION/PATH: files in its `alloc` that replace those of the volume. */
+        copies?: string;
+        /** Of a held volume, only the changes since this time in milliseconds. */
+        since?: number;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+    };
+    /** Replace the files of a held host volume with those of a tar archive, all at once. */
+    put: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
+        /** Gives all files the owner of the volume. */
+        chown?: boolean;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+  };
+  '/v1/client/volume/{name}/hold': {
+    /** Keep tasks from starting on a host volume, and backups from reading it. */
+    put: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+    /** Release a held host volume. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
     };
   };
   '/v1/deployment/allocation-health/{id}': {
@@ -7378,7 +7462,7 @@ export interface Paths {
       };
       reply: App;
     };
-    /** Record the volumes or the initial values of an app. */
+    /** Record the volumes or the initial values of an app, or forget its succeeded steps. */
     put: {
       parameters: {
         name: string;
@@ -7391,6 +7475,7 @@ export interface Paths {
       };
       body: {
         /** The item keys of values that precede the first release. */ InitialValues?: Readonly<Record<string, string>>;
+        SucceededSteps?: readonly string[];
         Volumes?: readonly AppVolume[];
       };
       reply: App;

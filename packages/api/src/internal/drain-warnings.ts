@@ -22,17 +22,19 @@ interface Drained {
 /**
  * Returns a warning for each service that a drain of the node would take down, as far as the token can see. It rejects
  * only if the node's allocations cannot be listed. Any other failed request drops the warning that needs it.
+ * @param options - `movesData`: the caller moves the host volumes and the ingress before the drain
  */
 export async function readDrainWarnings(
   client: Pick<ApiClient, 'get'>,
   id: string,
-  { isForced = false }: { readonly isForced?: boolean } = {},
+  { isForced = false, movesData = false }: { readonly isForced?: boolean; readonly movesData?: boolean } = {},
 ): Promise<readonly string[]> {
   const live = ((await client.get('/v1/node/{id}/allocations', { id })) ?? []).filter(isLive);
   const groups = new Map(live.map((each) => [JSON.stringify([each.Namespace, each.JobID, each.TaskGroup]), each]));
   const drain = { client, capacity: new SpareCapacity(client, id), isForced };
   const warnings = new Set<string>();
   for (const allocation of groups.values()) {
+    if (movesData && hasData(allocation)) continue;
     const warning = await readWarning(allocation, drain).catch(() => undefined);
     if (warning !== undefined) warnings.add(warning);
   }
@@ -48,6 +50,9 @@ async function readWarning(allocation: Allocation, drain: Drain): Promise<string
 }
 
 const hostVolumesOf = ({ Volumes }: TaskGroup) => Object.values(Volumes ?? {}).filter(({ Type }) => Type === 'host');
+
+const hasData = ({ Job: job, TaskGroup: name }: Allocation): boolean =>
+  job?.TaskGroups?.some((group) => group.Name === name && hostVolumesOf(group).length > 0) === true;
 
 async function jobWarning({ allocation, job, group }: Drained, { capacity }: Drain): Promise<string | undefined> {
   const volumes = hostVolumesOf(group);

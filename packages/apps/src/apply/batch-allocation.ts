@@ -6,7 +6,7 @@ import { appError } from '../errors.js';
 import type { Session } from '../events.js';
 import { APP_TASK } from '../jobs/app-runtime.js';
 
-export const hasEnded = ({ ClientStatus }: AllocationListStub): boolean =>
+export const hasEnded = ({ ClientStatus }: Pick<AllocationListStub, 'ClientStatus'>): boolean =>
   ['complete', 'failed', 'lost'].includes(ClientStatus);
 
 export const hasStarted = ({ TaskStates }: AllocationListStub): boolean =>

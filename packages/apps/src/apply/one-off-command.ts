@@ -25,7 +25,7 @@ export interface OneOff {
   readonly allocation: AllocationListStub;
   /** The command that runs these words in it, with `alloc exec`. A single word is a line for the shell. */
   readonly commandOf: (words: readonly string[]) => readonly string[];
-  /** The same for a role of the helper. It lacks the preloads of the app, which could write to its output. */
+  /** The same for a role of the helper. The app's preloads could write to its output, so only its children get them. */
   readonly helperCommandOf: (args: readonly string[]) => readonly string[];
 }
 
@@ -54,7 +54,7 @@ export async function withOneOff<T>(
     return await use({
       allocation,
       commandOf: (words) => ['/bin/sh', '-c', IN_TASK, 'sh', module, 'run', ...words],
-      helperCommandOf: (args) => ['/bin/sh', '-c', `unset NODE_OPTIONS; ${IN_TASK}`, 'sh', module, ...args],
+      helperCommandOf: (args) => ['/bin/sh', '-c', `export APP_NODE_OPTIONS="$NODE_OPTIONS"; unset NODE_OPTIONS; ${IN_TASK}`, 'sh', module, ...args],
     });
   } finally {
     // A failed command must not stay as a failing job. Without this, the task ends by itself.

@@ -1,21 +1,39 @@
-// An app's `backup` command writes consistent copies of files. This module has them saved in place of the originals in
-// the app's volumes.
-import { readdirSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+// An app's `backup` command writes consistent copies of files, which the node then saves in place of the originals.
+import { lstatSync, mkdirSync, readdirSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { runShell } from './run-command.js';
 
 /** The directory of the copies, relative to the allocation's directory. It has a subdirectory for each volume. */
 export const COPIES_DIRECTORY = 'tmp/backup';
-/** A copy also replaces SQLite's journal files, because SQLite would apply the live database's journal to the copy. */
-const REPLACED_SUFFIXES = ['', '-wal', '-shm', '-journal'];
 
-/** Builds the arguments with which tar adds the copies, and excludes their originals from the next directory. */
-export function withCopies(directory: string): readonly string[] {
+/** What can become of a `backup` command. No description quotes its output, which may hold secrets. */
+export const BACKUP_OUTCOMES = {
+  ready: '',
+  failed: 'Its "backup" command has failed.',
+  stray: 'Its "backup" command has written a file outside of $STEPPE_BACKUP_DIR/VOLUME, which would not be saved.',
+  empty: 'Its "backup" command has written only empty files.',
+  printed:
+    'Its "backup" command has printed output, which would not be saved, and has written no file to $STEPPE_BACKUP_DIR/VOLUME. Send a dump to a file there, and messages to standard error.',
+};
+
+export const copiesDirectory = (): string => join(process.env['NOMAD_ALLOC_DIR'] ?? '.', COPIES_DIRECTORY);
+
+/** Runs the command, and checks that everything it has produced will be saved. */
+export async function makeCopies(
+  helper: string,
+  line: string,
+  volumes: readonly string[],
+): Promise<keyof typeof BACKUP_OUTCOMES> {
+  const directory = copiesDirectory();
+  for (const volume of volumes) mkdirSync(join(directory, volume), { recursive: true });
+  Object.assign(process.env, { STEPPE_BACKUP_DIR: directory, NODE_OPTIONS: process.env['APP_NODE_OPTIONS'] ?? '' });
+  let hasPrinted = false;
+  if ((await runShell(helper, line, () => (hasPrinted = true))) !== 0) return 'failed';
   const files = readdirSync(directory, { recursive: true, withFileTypes: true })
     .filter((entry) => !entry.isDirectory())
-    .map(({ parentPath, name }) => relative(directory, join(parentPath, name)));
-  if (files.some((name) => /\n|\s$/.test(name)))
-    throw new Error('The name of a copy cannot have a line break, or end in a space.');
-  const list = `${directory}.replaced`;
-  writeFileSync(list, files.flatMap((name) => REPLACED_SUFFIXES.map((suffix) => `./${name}${suffix}\n`)).join(''));
-  return ['-C', directory, '.', '--no-wildcards', `--exclude-from=${list}`];
+    .map(({ parentPath, name }) => join(parentPath, name));
+  const isSaved = (file: string): boolean => volumes.some((name) => relative(directory, file).startsWith(name + sep));
+  if (!files.every(isSaved)) return 'stray';
+  if (files.length === 0) return hasPrinted ? 'printed' : 'ready';
+  return files.every((file) => lstatSync(file, { throwIfNoEntry: false })?.size === 0) ? 'empty' : 'ready';
 }

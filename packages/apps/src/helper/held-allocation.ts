@@ -6,14 +6,12 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join, relative } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { setTimeout as pause } from 'node:timers/promises';
-import { COPIES_DIRECTORY } from './backup-copies.js';
+import { copiesDirectory, makeCopies } from './backup-copies.js';
 import { runProgram, runShell } from './run-command.js';
 
 const WAIT_MS = 120_000;
 const RETRY_MS = 50;
 const LINGER_MS = 5_000;
-/** A command ends its message with this word if another command will follow. */
-const MORE = 'more';
 
 /** The path is relative, because the path of a socket is limited to about 100 bytes. */
 const socketPath = (): string => relative('.', join(process.env['NOMAD_SECRETS_DIR'] ?? '.', 'run.sock'));
@@ -24,36 +22,32 @@ const exitAfter = (ms: number, code: number): NodeJS.Timeout => setTimeout(() =>
 export function holdAllocation(): void {
   // The copies are deleted on exit. The allocation's directory outlives the task, so each backup would leave one
   // behind.
-  const copies = join(process.env['NOMAD_ALLOC_DIR'] ?? '.', COPIES_DIRECTORY);
+  const copies = copiesDirectory();
   process.on('exit', () => rmSync(copies, { recursive: true, force: true })).on('SIGTERM', () => process.exit(0));
-  let deadline = exitAfter(WAIT_MS, 1);
+  const deadline = exitAfter(WAIT_MS, 1);
   createServer((socket) => {
     clearTimeout(deadline);
     // The task lingers, because its end would cut off the last output of the command.
-    void text(socket).then((code) =>
-      code.endsWith(MORE) ? (deadline = exitAfter(WAIT_MS, 0)) : exitAfter(LINGER_MS, Number(code || 1)),
-    );
+    void text(socket).then((code) => exitAfter(LINGER_MS, Number(code || 1)));
   }).listen(socketPath());
 }
 
 /** @param words - a program with its arguments, or one line for the shell */
-export const runHeld = (helper: string, [program = '', ...args]: readonly string[]): Promise<number> =>
-  whileHeld(() => (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args)));
-
-/**
- * Keeps the allocation's task alive while `work` runs. A backup has several commands, so the task then waits for the
- * next one.
- * @param work - returns an exit code
- */
-export async function whileHeld(work: () => number | Promise<number>): Promise<number> {
+export async function runHeld(helper: string, [program = '', ...args]: readonly string[]): Promise<number> {
   const socket = await connectToTask();
-  const isBackup = 'STEPPE_BACKUP_DIR' in process.env;
-  // A backup reports success in advance. Its result has a record of its own, so an interrupted one must not also leave
-  // a failed job.
-  if (isBackup) await new Promise((resolve) => socket.write('0', resolve));
-  const code = await work();
-  await new Promise((resolve) => socket.write(isBackup ? MORE : `${code}`, resolve));
+  const code = await (args.length === 0 ? runShell(helper, program) : runProgram(helper, program, args));
+  await new Promise((resolve) => socket.write(`${code}`, resolve));
   return code;
+}
+
+/** Runs a `backup` command, prints its outcome, and keeps the task with the copies until the input ends. */
+export async function runBackup(helper: string, line: string, volumes: readonly string[]): Promise<number> {
+  const socket = await connectToTask();
+  // A backup reports success in advance. Its result has a record of its own, so it must not also leave a failed job.
+  await new Promise((resolve) => socket.write('0', resolve));
+  process.stdout.write(await makeCopies(helper, line, volumes));
+  await text(process.stdin);
+  return 0;
 }
 
 async function connectToTask(): Promise<Socket> {

@@ -2,12 +2,11 @@
 // module, it serves a site or runs a command. It runs on the node, so it may import only this directory and `mrmime`.
 import { fileURLToPath } from 'node:url';
 import { compileModule } from './compile-module.js';
-import { holdAllocation, runHeld, whileHeld } from './held-allocation.js';
+import { holdAllocation, runBackup, runHeld } from './held-allocation.js';
 import { parseStrings } from './json-strings.js';
 import { servePreviousAssets } from './previous-assets.js';
 import { runManager, runShell } from './run-command.js';
 import { serveSite } from './serve-site.js';
-import { transferVolume } from './volume-files.js';
 import { linkVolumes } from './volume-links.js';
 
 const { NOMAD_TASK_DIR: local = '.', STEPPE_APP_LINKS: links, STEPPE_APP_ASSETS: assets } = process.env;
@@ -26,5 +25,5 @@ if (main === self) {
   else if (role === 'compile') void compileModule(self, local, decodeURIComponent(first)).then(exit);
   else if (role === 'hold') holdAllocation();
   else if (role === 'run') void runHeld(self, args).then(exit);
-  else if (role === 'save' || role === 'restore') void whileHeld(() => transferVolume(role, first, rest)).then(exit);
+  else if (role === 'backup') void runBackup(self, first, rest).then(exit);
 }

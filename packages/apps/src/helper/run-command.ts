@@ -7,20 +7,32 @@ import { parseStrings } from './json-strings.js';
 const MANAGERS = ['npm', 'npx', 'pnpm', 'yarn', 'bun', 'bunx'];
 const NOT_FOUND = 127;
 /** The pipe gets descriptor 10, because shell scripts use the lower ones. */
-const STDIO: StdioOptions = [
-  'inherit',
-  'inherit',
-  'inherit',
-  ...Array.from({ length: 7 }, () => 'ignore' as const),
-  'pipe',
-];
+const HIGHER_STDIO = [...Array.from({ length: 7 }, () => 'ignore' as const), 'pipe'] as const;
+/** The `sh` of Debian 12 has no `pipefail`. With these options, Bash otherwise behaves like it. */
+const BASH = ['/bin/bash', '--posix', '-O', 'xpg_echo'] as const;
 
 const quote = (word: string): string => `'${word.replaceAll("'", `'"'"'`)}'`;
 
-/** @param helper - the path of this program @returns the exit code */
-export const runShell = (helper: string, text: string): Promise<number> => runProgram(helper, '/bin/sh', ['-c', text]);
+/**
+ * Runs a line in which a failure anywhere in a pipe counts.
+ * @param helper - the path of this program
+ * @param onOutput - makes the line run without input, and is called when it prints. That goes to standard error then
+ * @returns the exit code
+ */
+export function runShell(helper: string, text: string, onOutput?: () => void): Promise<number> {
+  const [shell, ...options] = existsSync(BASH[0]) ? BASH : (['/bin/sh'] as const);
+  return runProgram(helper, shell, [...options, '-o', 'pipefail', '-c', text], onOutput);
+}
 
-export function runProgram(helper: string, program: string, args: readonly string[]): Promise<number> {
+export function runProgram(
+  helper: string,
+  program: string,
+  args: readonly string[],
+  onOutput?: () => void,
+): Promise<number> {
+  const stdio: StdioOptions = onOutput
+    ? ['ignore', 'pipe', 'inherit', ...HIGHER_STDIO]
+    : ['inherit', 'inherit', 'inherit', ...HIGHER_STDIO];
   const PATH = [createManagers(helper), process.env['PATH'], dirname(process.execPath)].join(':');
   // Signals go to the whole process group, and the program decides when to end.
   let isStopping = false;
@@ -31,8 +43,10 @@ export function runProgram(helper: string, program: string, args: readonly strin
       resolve(code ?? 128 + constants.signals[signal ?? 'SIGKILL']);
     // A shell exits at once on SIGTERM, while its commands may still be shutting down. So this waits for the pipe,
     // which closes when the last of them has exited.
-    spawn(program, args, { stdio: STDIO, env: { ...process.env, PATH } })
-      .on('exit', (code, signal) => (isStopping || signal === 'SIGTERM' ? undefined : end(code, signal)))
+    const child = spawn(program, args, { stdio, env: { ...process.env, PATH } });
+    child.stdout?.once('data', () => onOutput?.()).pipe(process.stderr);
+    child
+      .on('exit', (code, signal) => (isStopping || onOutput || signal === 'SIGTERM' ? undefined : end(code, signal)))
       .on('close', end)
       .on('error', (error) => resolve(refuse(`Cannot run ${program}: ${error.message}`)));
   });

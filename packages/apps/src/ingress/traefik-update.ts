@@ -8,6 +8,7 @@ import type { IngressSettings } from '#ingress-job';
 import { execIn } from '#workstation';
 import { runTrial } from '../built-in/trial.js';
 import { appError } from '../errors.js';
+import type { Session } from '../events.js';
 import { PROXY_TASK, trialJob } from './ingress-job.js';
 import type { IngressSession } from './ingress-session.js';
 import { DEFAULT_IMAGE, isOlder, replacementFor, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
@@ -109,20 +110,29 @@ export async function tryProgram(
 }
 
 /**
- * A shell script that prints the version of the running Traefik. It runs the executable of the process, because the
- * file may have been replaced since the start. It considers only processes in the task's mount namespace, because a
- * node can let tasks see the processes of others.
+ * A shell script that runs a command on `$p/exe`, the executable of the running Traefik. The file may have been replaced
+ * since the start. The script considers only processes in the task's mount namespace, because a node can let tasks see
+ * the processes of others.
  */
-const SCRIPT = String.raw`for p in /proc/[0-9]*; do
+const scriptFor = (command: string): string => String.raw`for p in /proc/[0-9]*; do
   [ $p/ns/mnt -ef /proc/self/ns/mnt ] || continue
-  case $(tr '\0' '\n' <$p/cmdline | sed -n 2p) in --global.*) exec $p/exe version; esac
+  case $(tr '\0' '\n' <$p/cmdline | sed -n 2p) in --global.*) exec ${command}; esac
 done
 echo 'the task has no process of Traefik' >&2; exit 1`;
 
-/** The output of `traefik version` for the proxy that runs in an allocation. It needs the capability `alloc-exec`. */
-export async function askRunningTraefik(client: ApiClient, id: string, signal: AbortSignal): Promise<string> {
-  const session = { client, report: () => undefined, signal };
-  return String(
-    await readBody(execIn(session, { id, task: PROXY_TASK, words: ['sh', '-c', SCRIPT] }), MAX_VERSION_BYTES),
+const COMMANDS = { version: '$p/exe version', digest: 'sha256sum <$p/exe', program: 'cat $p/exe' };
+
+/** Reads something of the proxy that runs in an allocation. It needs the capability `alloc-exec`. */
+export const readRunningTraefik = (
+  { client, signal }: Pick<Session, 'client' | 'signal'>,
+  id: string,
+  wanted: keyof typeof COMMANDS,
+): AsyncIterable<Uint8Array> =>
+  execIn(
+    { client, signal, report: () => undefined },
+    { id, task: PROXY_TASK, words: ['sh', '-c', scriptFor(COMMANDS[wanted])] },
   );
-}
+
+/** The output of `traefik version` for the proxy that runs in an allocation. */
+export const askRunningTraefik = async (client: ApiClient, id: string, signal: AbortSignal): Promise<string> =>
+  String(await readBody(readRunningTraefik({ client, signal }, id, 'version'), MAX_VERSION_BYTES));

@@ -7,7 +7,7 @@ import { APP_DIRECTORY, APP_TASK, codeOf, NODE_DIRECTORY } from '../jobs/app-run
 import { PART_NAME } from '../project/package-settings.js';
 import { isVolumeOf, volumePrefix } from '../volumes/volume-names.js';
 import type { Artifact, Runtime, VolumeMount } from './app-spec.js';
-import { taskOf } from './deployed-job.js';
+import { isAppJob, taskOf } from './deployed-job.js';
 
 type Rights = Pick<Runtime, 'name' | 'scope' | 'isolation' | 'node' | 'artifacts' | 'storedKeys' | 'volumes'>;
 
@@ -76,6 +76,10 @@ const ownVolumesOf = (job: Job): readonly VolumeMount[] =>
       ? { source: request.Source, destination: Destination }
       : [];
   });
+
+/** The names of the host volumes that belong to a job, if that is an app. */
+export const ownSourcesOf = (job: Job | undefined): readonly string[] =>
+  job !== undefined && isAppJob(job) ? ownVolumesOf(job).map(({ source }) => source) : [];
 
 /** Returns the code and the values of a job, which are equal for all jobs of one release. */
 export const codeAndValuesOf = (job: Job): unknown => [codeOf(rightsOf(job)), rightsOf(job).storedKeys];

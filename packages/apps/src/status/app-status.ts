@@ -36,6 +36,8 @@ export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | '
    * The field is missing until `steppe backups` has seen the app.
    */
   readonly LastBackup?: number | null;
+  /** When a restore last replaced the data of its volumes, in Unix nanoseconds, and with what. */
+  readonly LastRestore?: { readonly Time: number; readonly Source: string };
 }
 
 /** @throws APP_NOT_FOUND */
@@ -85,6 +87,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
       return { Name: keyOf(source), Source: source, Path: destination, NodeID: volume?.NodeID ?? '', State };
     }),
     ...(backup && { LastBackup: backup.goodMs === undefined ? null : backup.goodMs * 1e6 }),
+    ...(backup?.restoredMs && { LastRestore: { Time: backup.restoredMs * 1e6, Source: backup.restoredFrom ?? '' } }),
   };
 }
 

@@ -11,6 +11,8 @@ import { readJob } from '../record/deployed-job.js';
 
 const META = 'steppe_backup';
 const MAX_FAILURE_LENGTH = 400;
+/** A longer record is not from Steppe, and counts as none. */
+const MAX_RECORD_LENGTH = 8_192;
 /** The grace period before a backup counts as overdue. An election or a slow start can delay a run. */
 const GRACE_MS = 300_000;
 const TIME = v.optional(v.pipe(v.number(), v.minValue(0), v.maxValue(1e14)));
@@ -29,6 +31,14 @@ const RECORD = v.object({
   isShared: v.optional(v.boolean()),
   /** The IDs of the volumes that the earlier backups were taken from, by name. */
   volumes: v.optional(v.record(v.string(), v.string())),
+  /** When the data was last replaced by a restore, and with what. */
+  restoredMs: TIME,
+  restoredFrom: v.optional(v.pipe(v.string(), v.maxLength(MAX_FAILURE_LENGTH))),
+  /** Only in the record of a volume that belongs to no app: which volume that is. */
+  volume: v.optional(v.object({ name: v.string(), namespace: v.string(), nodeId: v.string() })),
+  /** Only in the region's record: the part of the repository that was last read back without an error, and when. */
+  checkedPart: v.optional(v.number()),
+  checkedMs: TIME,
   /** Only in the region's record: the start of the earliest run that may have left a lock in the repository. */
   lockedSinceMs: TIME,
   /** The host name of that run. */
@@ -48,7 +58,7 @@ export interface BackupProblem {
 export const backupRecordId = (app: string): string => partId(app, 'backup');
 
 export const backupRecordOf = (job: Partial<Pick<Job, 'Meta'>> | undefined): BackupRecord | undefined =>
-  tryDecodeJson(RECORD, job?.Meta?.[META] ?? '');
+  tryDecodeJson(RECORD, job?.Meta?.[META]?.slice(0, MAX_RECORD_LENGTH) ?? '');
 
 export const readBackupRecord = async (client: ApiClient, app: string): Promise<BackupRecord | undefined> =>
   backupRecordOf(await readJob(client, backupRecordId(app)));
@@ -73,12 +83,6 @@ export async function updateBackupRecord(client: ApiClient, app: string, change:
     TaskGroups: [{ Name: 'record', Count: 0, Tasks: [task] }],
   };
   await registerPart(client, { id, job, variable: '' });
-}
-
-/** Forgets the ID of a restored volume, so that backups accept the volume that has replaced the earlier one. */
-export async function acceptVolume(client: ApiClient, app: string, name: string): Promise<void> {
-  const { [name]: earlier, ...volumes } = (await readBackupRecord(client, app))?.volumes ?? {};
-  if (earlier !== undefined) await updateBackupRecord(client, app, { volumes });
 }
 
 /**

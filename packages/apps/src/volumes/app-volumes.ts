@@ -1,4 +1,4 @@
-import { UnexpectedResponse, type ApiClient, type Constraint, type HostVolumeStub } from '@steppe/api';
+import { UnexpectedResponse, type ApiClient, type Constraint } from '@steppe/api';
 import { statusOf } from '@steppe/api/internal';
 import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { join, posix } from 'node:path';
@@ -12,6 +12,7 @@ import { isFile } from '../project/node-command.js';
 import { updateRecord } from '../record/app-record.js';
 import type { Runtime, Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
+import { addressOf, NOBODY, type VolumeAddress } from './host-volumes.js';
 import { problemText, volumeProblem } from './own-volumes.js';
 import {
   chooseSource,
@@ -23,8 +24,6 @@ import {
   type VolumePlan,
 } from './volume-names.js';
 
-/** The user of sandboxed tasks. */
-const NOBODY = '65534';
 /** How many volumes that an app no longer mounts stay in its record. */
 const MAX_FORMER = 20;
 const SANDBOX_PATHS = /^\/(?:local|alloc|secrets|proc|dev|tmp|usr|etc|bin|sbin|lib|lib64|volumes|\.steppe)(?:\/|$)/;
@@ -114,7 +113,7 @@ export async function ensureVolumes(
       throw appError('APP_REFUSED', problemText(problem));
     return problem?.kind === 'unavailable' ? volumesNamed(now, source) : [];
   });
-  for (const volume of lost) await abandonVolume(session, volume);
+  for (const volume of lost) await abandonVolume(session, addressOf(volume));
   now = await recordVolumes(client, { ...now, volumes: now.volumes?.filter((each) => !lost.includes(each)) }, sources);
   const absent = sources.filter((source) => volumesNamed(now, source).length === 0);
   if (absent.length === 0) return runtime.volumes;
@@ -156,7 +155,7 @@ export async function ensureVolumes(
 const isRefused = (error: unknown): boolean =>
   error instanceof Error && error.cause instanceof UnexpectedResponse && error.cause.code === 'VOLUME_REFUSED';
 
-export const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
+const withCurrentVolumes = async (client: ApiClient, app: AppState): Promise<AppState> => ({
   ...app,
   volumes: await withErrorPrefix('Error listing the volumes: ', () => listAppVolumes(client, volumePrefix(app.name))),
 });
@@ -176,12 +175,12 @@ async function recordVolumes(client: ApiClient, app: AppState, sources: readonly
 }
 
 /**
- * Deletes the registration of a lost volume, so that its node does not offer it if it returns. With `force`, no file is
+ * Deletes the registration of a lost or moved volume, so that its node does not offer it if it returns. With `force`, no file is
  * deleted.
  */
 export async function abandonVolume(
   { client, report }: Session,
-  { ID: id, Name, Namespace, NodeID }: HostVolumeStub,
+  { id, name: Name, namespace: Namespace, nodeId: NodeID }: VolumeAddress,
 ): Promise<void> {
   const { HostPath } = await client.get('/v1/volume/host/{id}', { id });
   await client.delete('/v1/volume/host/{id}', { id, force: true }).catch((cause: unknown) => {

@@ -1,6 +1,5 @@
 // This module checks that the volumes on which an app would start are the ones that hold its data.
 import { shellWord } from '@steppe/command-line';
-import { isHalfRestored } from '@steppe/domain/apps/internal';
 import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
@@ -24,10 +23,11 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
   const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
   const [volume, ...others] = volumesNamed(app, source);
   const restore = `\`steppe app volume restore -new-volumes ${shellWord(keyOf(source))} FILE\``;
+  const fromBackup = `\`steppe backups restore -namespace=${app.namespace} ${app.name}\``;
   const { deployAnew } = TERMS[app.caller];
   const anew =
     app.spec !== undefined
-      ? `To continue from a saved archive, run \`steppe app stop\`, ${restore} and \`steppe app start\`; -backup=latest takes the place of the file. To start without the data, run ${deployAnew}.`
+      ? `To continue from the last backup, run ${fromBackup}; from a saved archive, \`steppe app stop\`, ${restore} and \`steppe app start\`. To start without the data, run ${deployAnew}.`
       : `To start without the data, run ${deployAnew}.`;
   if (volume === undefined) {
     const wasMounted = app.versions.some((job) => isAppJob(job) && sourcesOf(job).includes(source));
@@ -38,7 +38,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     return {
       kind: 'duplicate',
       cause: `several nodes have a volume ${source}, so the data would be split`,
-      remedy: `Find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
+      remedy: `If a move or a restore was interrupted, repeat it. Otherwise find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
     };
   const node = volume.NodeID.slice(0, 8);
   if (volume.State === 'unavailable')
@@ -51,14 +51,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     return {
       kind: 'unavailable',
       cause: `the volume ${source} is not offered by its node ${node}`,
-      remedy: `If the log of that node says that its directory is missing, put that back if you can. Otherwise run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
-    };
-  const ids = app.record.Volumes.filter(({ Source }) => Source === source).map(({ ID }) => ID);
-  if (isHalfRestored(ids, { id: volume.ID, pluginId: volume.PluginID }))
-    return {
-      kind: 'replaced',
-      cause: `the restore of the volume ${source} is unfinished`,
-      remedy: `Repeat it with \`steppe app volume restore -replace ${shellWord(keyOf(source))} FILE\`; -backup=latest takes the place of the file. To start with whatever the volume holds, run ${deployAnew}.`,
+      remedy: `If its restore or move is unfinished, as \`steppe node status ${node}\` shows, repeat that. If the log of that node says that its directory is missing, put that back if you can. Otherwise run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
     };
   // A volume without a plugin is accepted, because whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
@@ -68,10 +61,6 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     remedy: `To use that one with whatever it holds, run ${deployAnew}.`,
   };
 }
-
-/** Whether a restore has begun to replace a volume or its files, and has not finished. */
-export const isUnrestored = ({ record }: AppState, source: string): boolean =>
-  record.Volumes.filter(({ Source }) => Source === source).length > 1;
 
 export const problemText = ({ cause, remedy }: VolumeProblem): string =>
   `${cause.charAt(0).toUpperCase()}${cause.slice(1)}. ${remedy}`;

@@ -1,3 +1,4 @@
+import type { BytePath } from '@steppe/runtime/internal';
 import { expect, test } from '@jest/globals';
 import { createTempDirectory, programOnPath, skipUnless } from '@steppe/testing';
 import fc from 'fast-check';
@@ -18,7 +19,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { bytePath, bytesOf, readStats, walk, type BytePath } from '../files/byte-path.js';
+import { bytePath, bytesOf, readStats, walk } from '../files/byte-path.js';
 import { EXAMPLE_LIMITS } from '../testing/example-request.js';
 import { treeListing } from '../testing/tree-listing.js';
 import type { Compression } from './archive-kind.js';

@@ -1,10 +1,10 @@
+import { displayPath, readTarEntries } from '@steppe/runtime/internal';
 import { createWriteStream } from 'node:fs';
 import { basename } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import type { DownloadLimits } from '../download/download-request.js';
 import type { ArchiveKind } from './archive-kind.js';
 import { decompressFile } from './decompress.js';
-import { readTarEntries } from './tar/tar-entries.js';
 import { UnpackLimits } from './unpack-limits.js';
 import { UnpackedTree } from './unpacked-tree.js';
 import { readZipEntries } from './zip-entries.js';
@@ -29,6 +29,8 @@ export async function unpackArchive(
   const entries = kind.container === 'zip' ? readZipEntries(path) : readTarEntries(readContent(path, kind, limits));
   const tree = new UnpackedTree(directory, counted);
   for await (const entry of entries) {
+    if (entry.type === 'special') throw new Error(`entry is a device or a pipe: ${displayPath(entry.name)}`);
+    if (entry.type === 'unchanged') throw new Error(`entry has no content: ${displayPath(entry.name)}`);
     if (entry.type !== 'directory') counted.addFile(`${kind.container} archive`);
     if (entry.type === 'file') counted.addBytes(entry.size);
     await tree.add(entry.mtime === 0 ? { ...entry, mtime: defaultMtime } : entry);

@@ -1,3 +1,4 @@
+import { displayPath, type ArchiveEntry, type EntryAttributes, type FileEntry, type LinkEntry, type BytePath } from '@steppe/runtime/internal';
 import {
   chmodSync,
   closeSync,
@@ -15,9 +16,8 @@ import {
   writeSync,
 } from 'node:fs';
 import { isAbsolute, posix } from 'node:path';
-import { bytePath, bytesOf, displayPath, namesOf, readStats, walk, type BytePath } from '../files/byte-path.js';
+import { bytePath, bytesOf, namesOf, readStats, walk } from '../files/byte-path.js';
 import { outsideLink } from '../files/refuse-outside-links.js';
-import type { ArchiveEntry, EntryAttributes, FileEntry, LinkEntry } from './archive-entry.js';
 import type { UnpackLimits } from './unpack-limits.js';
 
 /** Without setuid and setgid. */

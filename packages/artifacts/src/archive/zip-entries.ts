@@ -1,9 +1,9 @@
+import { displayPath, type ArchiveEntry, type Piece, type BytePath } from '@steppe/runtime/internal';
 import { isUtf8 } from 'node:buffer';
 import { buffer } from 'node:stream/consumers';
 import { crc32 } from 'node:zlib';
 import yauzl, { type Entry, type ZipFile } from 'yauzl';
-import { bytePath, displayPath, type BytePath } from '../files/byte-path.js';
-import type { ArchiveEntry, Piece } from './archive-entry.js';
+import { bytePath } from '../files/byte-path.js';
 
 const FILE_TYPE = 0o170000;
 const LINK = 0o120000;

@@ -1,15 +1,10 @@
+import type { BytePath } from '@steppe/runtime/internal';
 import { lstatSync, readdirSync, type Dirent, type Stats } from 'node:fs';
-
-/** A path with one character for each of its bytes, because names in archives and repositories need not be UTF-8. */
-export type BytePath = string;
 
 export const bytePath = (path: string | Buffer): BytePath => Buffer.from(path).toString('latin1');
 
 /** The form for system calls. */
 export const bytesOf = (path: BytePath): Buffer => Buffer.from(path, 'latin1');
-
-/** The form for messages. */
-export const displayPath = (path: BytePath): string => bytesOf(path).toString();
 
 /** The components of a path, without empty ones and `.`. */
 export const namesOf = (path: BytePath): BytePath[] => path.split('/').filter((name) => name !== '' && name !== '.');

@@ -1,6 +1,7 @@
+import { displayPath, type BytePath } from '@steppe/runtime/internal';
 import { readlinkSync } from 'node:fs';
 import { isAbsolute } from 'node:path';
-import { bytePath, bytesOf, displayPath, namesOf, readStats, walk, type BytePath } from './byte-path.js';
+import { bytePath, bytesOf, namesOf, readStats, walk } from './byte-path.js';
 
 /**
  * @throws an `Error` if a symbolic link below the directory could lead out of it, now or after another artifact has been

@@ -1,7 +1,8 @@
+import type { BytePath } from '@steppe/runtime/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 import { chmodSync, lstatSync, mkdirSync, renameSync, type Stats } from 'node:fs';
 import { basename, dirname } from 'node:path';
-import { bytePath, bytesOf, listNames, readStats, walk, type BytePath } from './byte-path.js';
+import { bytePath, bytesOf, listNames, readStats, walk } from './byte-path.js';
 
 /**
  * Finds the wanted part of unpacked files. @param part - path in the directory, whose names may contain `*`; empty for

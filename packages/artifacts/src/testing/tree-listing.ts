@@ -1,5 +1,6 @@
+import type { BytePath } from '@steppe/runtime/internal';
 import { readFileSync, readlinkSync } from 'node:fs';
-import { bytePath, bytesOf, walk, type BytePath } from '../files/byte-path.js';
+import { bytePath, bytesOf, walk } from '../files/byte-path.js';
 
 /** Everything below a directory: the content of a file, `-> TARGET` for a symlink, and `/` for a directory. */
 export function treeListing(directory: string): Readonly<Record<BytePath, string>> {

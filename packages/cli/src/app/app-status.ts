@@ -60,6 +60,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     newest === null || newest.Version === Serving || Stopped ? '' : `; ${newest.Version} is ${newest.Outcome}`;
   const isStepOutdated = ReleaseStep?.Status === 'failed' && ReleaseStep.Time < (newest?.Time ?? 0);
   const [open, closed] = status.HasPrivatePort ? [[], status.Addresses] : [status.Addresses, []];
+  const restore = status.LastRestore;
   const facts = [
     ['Name', status.Name],
     ['Namespace', status.Namespace],
@@ -73,6 +74,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     ['Requests', Traffic === null ? TrafficProblem && `unknown: ${TrafficProblem}` : describeTraffic(Traffic)],
     ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
     ['Last Backup', status.LastBackup === null ? 'none' : formatAge(status.LastBackup, Date.now())],
+    ['Last Restore', restore && `${formatAge(restore.Time, Date.now())}, from ${oneLine(restore.Source)}`],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }

@@ -10,6 +10,7 @@ import {
   REGION_RECORD,
   setDueTime,
   variablesIn,
+  type BackupSettings,
   type Repository,
 } from '@steppe/operations/backups/internal';
 import { INIT_FLAGS } from '@steppe/setup/internal';
@@ -36,7 +37,7 @@ const FLAGS = {
   at: { kind: 'string', value: 'cron', usage: `when to back up; initially "${DEFAULT_SETTINGS.at}"` },
   'time-zone': {
     kind: 'string',
-    usage: `time zone of -at, such as Europe/Berlin; initially ${DEFAULT_SETTINGS.timeZone}`,
+    usage: `time zone of -at and of the days that are kept, such as Europe/Berlin; initially ${DEFAULT_SETTINGS.timeZone}`,
   },
   'keep-daily': {
     kind: 'int',
@@ -50,6 +51,10 @@ const FLAGS = {
     kind: 'int',
     usage: `months of which the last backup is kept; initially ${DEFAULT_SETTINGS.keepMonthly}`,
   },
+  exclude: {
+    kind: 'strings',
+    usage: 'volume that is not backed up, as NAME or NAMESPACE/NAME with wildcards; may be repeated, and an empty one clears the list',
+  },
   node: {
     kind: 'string',
     value: 'node id or prefix',
@@ -59,11 +64,12 @@ const FLAGS = {
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof FLAGS>;
+type Schedule = Omit<BackupSettings, 'nodeId'>;
 
 export const backupsEnable = defineCommand({
   flags: FLAGS,
   takes: '[<repository>]',
-  help: 'Backs up the region and the volumes of all apps on a schedule, to a restic repository such as s3:https://HOST/BUCKET, with the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. It tries the repository from a node, creates it if necessary, and makes the first backup. Needs a management token. Settings carry over to later runs.',
+  help: 'Backs up the region and all host volumes on a schedule, to a restic repository such as s3:https://HOST/BUCKET, with the credentials in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. It tries the repository from a node, creates it if necessary, and makes the first backup. Needs a management token. Settings carry over to later runs.',
   run: async ({ flags, args: [url, extra], io }) => {
     if (extra !== undefined) throw new UsageError('This command takes at most one argument: <repository>');
     const session = await openSession(flags, io);
@@ -114,13 +120,13 @@ export function moveWarning({ caller }: Pick<BackupsSession, 'caller'>, earlierT
   return `${token}. That node has also had the passphrase and the credentials, so change to a new repository if others may have its disk`;
 }
 
-/** The job runs the helper of apps to read their volumes. Outside of a bundle, that is among its dependencies. */
+/** The job needs the helper of apps for their `backup` commands. Outside of a bundle, that is among its dependencies. */
 export function listBackupsProgram(): ReturnType<typeof listProgram> {
   const [own, helper] = [listProgram(BACKUPS_PROGRAM), listHelper()];
   return own.module.endsWith('.mjs') ? { ...own, entries: [...helper.entries, ...own.entries] } : own;
 }
 
-function settingsFor(flags: Flags, earlier: typeof DEFAULT_SETTINGS): typeof DEFAULT_SETTINGS {
+function settingsFor(flags: Flags, earlier: Schedule): Schedule {
   const settings = {
     at: flags.at ?? earlier.at,
     timeZone: flags['time-zone'] ?? earlier.timeZone,
@@ -128,6 +134,7 @@ function settingsFor(flags: Flags, earlier: typeof DEFAULT_SETTINGS): typeof DEF
     keepWeekly: flags['keep-weekly'] ?? earlier.keepWeekly,
     keepMonthly: flags['keep-monthly'] ?? earlier.keepMonthly,
     memory: flags.memory ?? earlier.memory,
+    exclude: flags.exclude?.filter(Boolean) ?? earlier.exclude,
   };
   const { at, keepDaily, keepWeekly, keepMonthly, memory } = settings;
   if (nextRunMs({ at, timeZone: 'UTC' }) === undefined)

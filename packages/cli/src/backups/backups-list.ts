@@ -2,7 +2,9 @@ import { encodeTimestamp } from '@steppe/domain/internal';
 import {
   contentOf,
   describeUnreadable,
+  parseHostVolumeFile,
   parseVolumeFile,
+  TRAEFIK_FILE,
   Restic,
   type StoredBackup,
 } from '@steppe/operations/backups/internal';
@@ -27,20 +29,22 @@ export const backupsList = defineCommand({
   },
 });
 
-function encodeBackup({ id, file, host, timeMs, bytes }: StoredBackup): object {
-  const name = parseVolumeFile(file);
-  const { namespace: Namespace = '', app: App = '', volume: Volume = '' } = name ?? {};
-  const Kind = name === undefined ? 'cluster' : 'volume';
-  return { ID: id, Time: encodeTimestamp(timeMs), Kind, Namespace, App, Volume, Size: bytes, RegionID: host };
+function encodeBackup({ id, file, host, timeMs, bytes, isTorn }: StoredBackup): object {
+  const [ofApp, other] = [parseVolumeFile(file), parseHostVolumeFile(file)];
+  const { namespace: Namespace = '' } = ofApp ?? other ?? {};
+  const [App, Volume] = [ofApp?.app ?? '', ofApp?.volume ?? other?.name ?? ''];
+  const Kind = other?.kind === 'dump' ? 'dump' : Volume ? 'volume' : file === TRAEFIK_FILE ? 'program' : 'cluster';
+  const Time = encodeTimestamp(timeMs);
+  return { ID: id, Time, Kind, Namespace, App, Volume, Size: bytes, RegionID: host, MayBeTorn: isTorn };
 }
 
 const tableOf = (all: readonly StoredBackup[]): string =>
   formatTable(
     ['ID', 'Time', 'Content', 'Size', 'Region ID'],
-    all.map(({ id, file, host, timeMs, bytes }) => [
+    all.map(({ id, file, host, timeMs, bytes, isTorn }) => [
       id.slice(0, SHORT_ID),
       formatTime(encodeTimestamp(timeMs)),
-      contentOf(file),
+      `${contentOf(file)}${isTorn ? ' (may be torn)' : ''}`,
       formatBytes(bytes),
       oneLine(host.slice(0, SHORT_ID)),
     ]),

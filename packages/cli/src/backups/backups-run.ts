@@ -13,7 +13,7 @@ const POLL_MS = 1_000;
 export const backupsRun = defineCommand({
   flags: CLIENT_FLAGS,
   takes: '',
-  help: 'Backs up the region and the volumes of all apps now, and waits. Needs a management token. Exit code 1 if anything has failed.',
+  help: 'Backs up the region and all host volumes now, and waits. Needs a management token. Exit code 1 if anything has failed.',
   run: async ({ flags, io }) => {
     const session = await openSession(flags, io);
     if ((await readSettings(session.client)) === undefined) throw new Error(NOT_ENABLED);

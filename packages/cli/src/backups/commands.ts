@@ -10,13 +10,23 @@ export const BACKUPS_GROUP: CommandGroup = {
     },
     {
       name: 'backups enable',
-      synopsis: 'back up the region and all apps to a repository, every night',
+      synopsis: 'back up the region and all volumes to a repository, every night',
       load: async () => (await import('./backups-enable.js')).backupsEnable,
+    },
+    {
+      name: 'backups fetch',
+      synopsis: 'read a backup into a local file',
+      load: async () => (await import('./backups-fetch.js')).backupsFetch,
     },
     {
       name: 'backups list',
       synopsis: 'list the backups in the repository',
       load: async () => (await import('./backups-list.js')).backupsList,
+    },
+    {
+      name: 'backups restore',
+      synopsis: 'replace the data of an app or a job with a backup',
+      load: async () => (await import('./backups-restore.js')).backupsRestore,
     },
     {
       name: 'backups run',

@@ -5,7 +5,9 @@ import {
   checkRepository,
   describeFile,
   readStoredSecrets,
+  Restic,
   variablesIn,
+  type BackupListing,
   type Repository,
   type StoredBackup,
 } from '@steppe/operations/backups/internal';
@@ -47,7 +49,21 @@ export async function findRepository(flags: Flags, io: CliIo, connect: () => Api
   return stored.repository;
 }
 
-export function describeBackup({ id, file, timeMs }: StoredBackup): string {
+/** Opens a repository, and lists its backups. If other regions share it, only those of the client's region count. */
+export async function listOwnBackups(
+  repository: Repository,
+  client: ApiClient,
+  io: CliIo,
+): Promise<{ readonly restic: Restic; readonly listing: BackupListing }> {
+  const restic = await Restic.open(repository, { environment: io.environment });
+  const listing = await restic.list();
+  const hosts = new Set(listing.backups.map(({ host }) => host));
+  if (hosts.size < 2) return { restic, listing };
+  const { RegionID } = await client.get('/v1/join/status/{id}', { id: 'none' });
+  return { restic, listing: { ...listing, backups: listing.backups.filter(({ host }) => host === RegionID) } };
+}
+
+export function describeBackup({ id, file, timeMs, isTorn }: StoredBackup): string {
   const time = encodeTimestamp(timeMs);
-  return `the backup ${id.slice(0, SHORT_ID)} of ${describeFile(file)}, made at ${formatTime(time)} (${formatAge(time, Date.now())})`;
+  return `the backup ${id.slice(0, SHORT_ID)} of ${describeFile(file)}, made at ${formatTime(time)} (${formatAge(time, Date.now())})${isTorn ? ', which may be torn' : ''}`;
 }

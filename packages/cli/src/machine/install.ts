@@ -1,13 +1,15 @@
 import { BUILD } from '@steppe/agent-core';
 import { PROGRAMS_DIR } from '@steppe/setup/internal';
 import { formatBytes } from '@steppe/values/internal';
-import { randomUUID } from 'node:crypto';
+import { createHash, randomUUID } from 'node:crypto';
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
+import { Readable } from 'node:stream';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import type { Machine, Step } from './machines.js';
 import { readNativeVersions, findVersionWithSameNode, type Part, type Release } from './own-release.js';
+import type { TraefikHost } from './provide-traefik.js';
 import { PATHS, readScript, script } from './scripts.js';
 
 /** The time to wait for apt's locks. The first automatic updates of a small machine hold them for minutes. */
@@ -63,6 +65,16 @@ export function activationStep(machine: Machine, name: string, io: CliIo): Step 
     run: () => change(machine, 'link the commands', ['activate', name], io),
   };
 }
+
+/** Installs a program on the machine. */
+export const traefikHost = ({ shell }: Machine, io: CliIo): TraefikHost => ({
+  has: (path) => shell.run('find Traefik', script('install', ['test', '-e', path])).then(() => true, () => false),
+  install: async (path, program) => {
+    const digest = createHash('sha256').update(program).digest('hex');
+    const call = script('install', ['put_program', path, program.length, digest]);
+    await shell.run('install Traefik', call, { input: Readable.from([program]), onLine: (line) => io.writeOut(`  ${line}\n`) });
+  },
+});
 
 interface SteppeCall {
   readonly name: string;

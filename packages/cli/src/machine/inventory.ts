@@ -104,7 +104,7 @@ const isOnSameMachine = (node: Agent, server: Server): boolean =>
   node.address === server.address &&
   (node.name === server.name || (isUp(node) && isUp(server) && !/^(?:127\.|::1$)/.test(node.address)));
 
-const unlistedAgent = (id: string, name: string, state: Agent['state']): Agent => ({
+export const unlistedAgent = (id: string, name: string, state: Agent['state']): Agent => ({
   id,
   name,
   state,

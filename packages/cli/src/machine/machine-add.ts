@@ -1,5 +1,6 @@
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
+import { findTraefikPath } from '@steppe/operations/backups/internal';
 import { savedConnection } from '@steppe/setup';
 import {
   formatEndpoint,
@@ -12,7 +13,7 @@ import {
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
-import { withClusterBackup, type FetchedBackup } from '../backups/fetch-cluster.js';
+import { requireClientIfAllLost, withClusterBackup, type FetchedBackup } from '../backups/fetch-cluster.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
@@ -32,7 +33,8 @@ import {
   sharesCa,
   warnOfMissingSandbox,
 } from './cluster.js';
-import { activationStep, installationSteps, resticStep, runSteppe } from './install.js';
+import { activationStep, installationSteps, resticStep, runSteppe, traefikHost } from './install.js';
+import { removeLostMachines } from './lost-cluster.js';
 import { afterFirstBoot, readFacts, systemPath } from './machine-facts.js';
 import { recordMachine, rememberDestination } from './machine-records.js';
 import { changeMachines, planOf, SSH_FLAGS, type Machine, type Plan, type Step } from './machines.js';
@@ -46,6 +48,7 @@ import {
   type Part,
   type Release,
 } from './own-release.js';
+import { provideTraefik } from './provide-traefik.js';
 import { findDiskProblems, missingPackages, platformOf } from './requirements.js';
 import {
   chooseRoles,
@@ -66,6 +69,7 @@ const FLAGS = {
   repository: INIT_FLAGS.repository,
   'passphrase-file': INIT_FLAGS['passphrase-file'],
   replace: INIT_FLAGS.replace,
+  'all-lost': INIT_FLAGS['all-lost'],
   'node-version': {
     kind: 'string',
     usage: 'version of Node.js, such as 24; default that of the nodes, or the newest with long-term support',
@@ -74,7 +78,7 @@ const FLAGS = {
 
 type Flags = FlagValues<typeof FLAGS>;
 
-type Restoring = FetchedBackup & { readonly replaces: boolean };
+type Restoring = FetchedBackup & { readonly replaces: boolean; readonly isAllLost: boolean };
 
 interface Addition {
   /** If the machine is a clone of another one, its facts omit the agents that it has inherited. */
@@ -96,20 +100,21 @@ const MAX_SKEW_MS = 30_000;
 export const machineAdd = defineCommand({
   flags: FLAGS,
   takes: '<user@host>',
-  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. With -restore, it becomes the first server of the restored cluster. It first checks the machine, and tries the connections that it needs. Can be repeated.',
+  help: 'Installs Steppe and Node.js on a machine over SSH, and starts its agent under systemd. Without a saved connection, the machine becomes the first server of a new cluster, and the connection is saved. Otherwise it joins that cluster as a client, or with -server as a server. With -restore, it becomes the first server of the restored cluster, and with -all-lost also gets its volumes and its ingress. It first checks the machine, and tries the connections that it needs. Can be repeated.',
   hasOwnAdvice: true,
   run: async ({ flags, args, io }) => {
     const destination = requireArgument(args, '<user@host>');
     const [invalid] = invalidSettings(settingsOf(flags, { name: 'any', address: '127.0.0.1' }));
     if (invalid !== undefined) throw new UsageError(`${invalid.cause} ${invalid.remedy}`);
     if (flags.restore === undefined) {
-      refuseFlags(flags, ['repository', 'passphrase-file', 'replace'], 'a restore, so it needs -restore');
+      refuseFlags(flags, ['repository', 'passphrase-file', 'replace', 'all-lost'], 'a restore, so it needs -restore');
       return addMachine(destination, flags, io);
     }
+    requireClientIfAllLost(flags);
     // The backup is read here, so that the machine needs neither restic nor the credentials of the repository.
     return withClusterBackup(flags.restore, { flags, io }, (fetched) => {
       const firstServerFlags = { single: fetched.backup.keys.SingleServer, ...flags, 'new-cluster': true };
-      return addMachine(destination, firstServerFlags, io, { ...fetched, replaces: flags.replace === true });
+      return addMachine(destination, firstServerFlags, io, { ...fetched, replaces: flags.replace === true, isAllLost: flags['all-lost'] === true });
     });
   },
 });
@@ -170,8 +175,21 @@ async function planAddition(
     activationStep(machine, name, io),
     ...(roles.isFirst ? firstServerSteps : joiningSteps)(addition, name),
   ]);
+  // These steps follow the record of the machine, and use the connection that the others have saved.
+  const traefik = roles.isFirst ? undefined : await findTraefikPath(client).catch(() => undefined);
+  const recovery = planOf('', [
+    roles.isClient &&
+      (traefik !== undefined || restoring !== undefined) && {
+        text: 'copy the Traefik of the ingress there, if that is a program which the machine lacks',
+        run: () => provideTraefik(createCommandClient({ flags: {}, io: toCluster }), traefikHost(machine, io), io),
+      },
+    restoring?.isAllLost === true && {
+      text: 'remove all other machines, restore their volumes from the backups, and move the ingress there',
+      run: () => removeLostMachines(io, restoring.untilMs),
+    },
+  ]);
   return {
-    text: plan.text,
+    text: plan.text + recovery.text,
     apply: async () => {
       if (release !== undefined) parts.push(...(await fetchParts(release, facts.versions, io)));
       await plan.apply();
@@ -181,6 +199,7 @@ async function planAddition(
       // A new client is created, because the connection to a new cluster has only just been saved.
       if (after.client !== undefined)
         await warnOfMissingSandbox(createCommandClient({ flags: {}, io: toCluster }), after.client.name, io);
+      await recovery.apply();
       io.writeOut(`${destination} is ready, as ${describeRoles(roles)}.\n`);
     },
   };
@@ -264,8 +283,8 @@ function describeSetup(action: string, roles: Roles, { machine: { facts }, flags
 
 function firstServerSteps(addition: Addition, name: string): readonly (Step | false)[] {
   const { machine, roles, flags, isTunneled, restoring, io } = addition;
-  const replace = restoring?.replaces === true ? ['-replace'] : [];
-  const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`, ...replace];
+  const restoreFlags = [...(restoring?.replaces ? ['-replace'] : []), ...(restoring?.isAllLost ? ['-all-lost'] : [])];
+  const args = ['init', ...setupArguments(flags, 'server'), `-client=${roles.isClient}`, ...restoreFlags];
   const action =
     restoring === undefined
       ? 'found a new cluster'

@@ -1,15 +1,17 @@
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { readDrainWarnings, unlessMissing } from '@steppe/api/internal';
+import { isUuid } from '@steppe/domain';
 import { SystemClock } from '@steppe/runtime';
 import { retry, withDeadline } from '@steppe/runtime/internal';
 import { savedConnection } from '@steppe/setup';
 import { addressesOf as urlsOf, forgetMachine, preferServer } from '@steppe/setup/internal';
-import { errorMessage, goQuote } from '@steppe/values';
+import { errorMessage, goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { isSshDestination, oneLine, unbracketHost, withErrorPrefix } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { connectionOf, createCommandClient, defineCommand, isAddressGiven, UsageError } from '../shared/command.js';
 import { requireArgument } from '../shared/require-argument.js';
+import { readPinnedJobs } from './built-in-jobs.js';
 import {
   chooseDestination,
   describeLoginFailure,
@@ -19,15 +21,25 @@ import {
   resolveDestination,
   type Workstation,
 } from './destinations.js';
-import { addressesOf, agentsOf, isUp, readInventory, type RegionMachine } from './inventory.js';
+import { addressesOf, agentsOf, isUp, readInventory, unlistedAgent, type RegionMachine } from './inventory.js';
 import { machineTable } from './machine-list.js';
 import { planOf, runPlan, SSH_FLAGS, withMachines, type Plan, type Step } from './machines.js';
-import { describeRecovery } from './recovery-commands.js';
-import { checkAccess, checkQuorum, listLosses, type Access } from './removal-rules.js';
+import { checkAccess, checkQuorum, type Access } from './removal-rules.js';
 import { removalSteps } from './removal-steps.js';
+import { planMove, planRecovery } from './succession.js';
+
+const FLAGS = {
+  ...SSH_FLAGS,
+  to: { kind: 'string', value: 'node', usage: 'node that gets the volumes and the ingress; default one with room' },
+  force: { kind: 'bool', usage: 'remove the machine even if services or volumes cannot move, or cannot be restored' },
+  yes: { kind: 'bool', usage: 'do not ask for confirmation, even if data is lost' },
+} as const satisfies FlagTable;
 
 interface Context extends Workstation {
+  readonly flags: FlagValues<typeof FLAGS>;
   readonly client: ApiClient;
+  /** Set if the machine is known to be lost, so that SSH is not tried. Later backups than `untilMs` are left out. */
+  readonly lost?: { readonly untilMs: number | undefined };
 }
 
 const SHORT_ID_LENGTH = 8;
@@ -37,35 +49,38 @@ const PROBE_TIMEOUT_MS = 15_000;
 const ERASE_COMMAND = '`steppe leave -force -delete-data`';
 
 export const machineRemove = defineCommand({
-  flags: { ...SSH_FLAGS, yes: { kind: 'bool', usage: 'do not ask for confirmation, even if volumes are lost' } },
+  flags: FLAGS,
   takes: '<name, id, address or user@host>',
-  help: 'Takes a machine out of the cluster for good: drains and evicts its node, removes its server without losing the quorum, and stops its agents over SSH. Also removes a machine that is lost. Names the volumes that the cluster loses, and deletes no data. Needs a management token, and can be repeated.',
+  help: 'Takes a machine out of the cluster for good. It moves its volumes with their current data, and the ingress, to another node, drains and evicts its node, removes its server without losing the quorum, and stops its agents over SSH. It refuses if a service could run nowhere else. For a machine that is lost, it restores the volumes from their backups, which needs restic. It deletes no data. Needs a management token, and can be repeated.',
   hasOwnAdvice: true,
   run: async ({ flags, args, io }) => {
     const given = requireArgument(args, '<machine>');
     if (args.length > 1) throw new UsageError('This command removes one machine at a time');
-    const client = createCommandClient({ flags: {}, io });
-    const context = { flags, io, client };
-    const inventory = await withErrorPrefix('Nothing was changed, because the machines cannot be read: ', async () => {
-      await requireManagement(client);
-      return readInventory({ flags: {}, io });
-    });
-    const { target: listed, destination } = await findMachine(given, inventory, context);
-    const target = await checkConnection(listed, client);
-    const warnings = target.server === undefined ? [] : checkQuorum(target.server, inventory);
-    // ssh uses the first value of an option, so the user's options come first.
-    const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? CONNECT_SECONDS : CONNECT_SECONDS_IF_DOWN}`;
-    const ssh = { ...flags, 'ssh-option': [...(flags['ssh-option'] ?? []), timeout] };
-    const destinations = destination === undefined ? [] : [destination];
-    let problem = 'No SSH destination of it is known.';
-    const onUnreachable = (_: string, error: unknown): void => void (problem = describeLoginFailure(error));
-    await withMachines(destinations, { flags: ssh, io, onUnreachable }, async ([machine], questions) => {
-      const access = machine === undefined ? problem : checkAccess(machine, target);
-      await runPlan(await planRemoval({ target, access, warnings }, context), context, questions);
-    });
+    await removeMachine(given, { flags, io, client: createCommandClient({ flags: {}, io }) });
     return 0;
   },
 });
+
+export async function removeMachine(given: string, context: Context): Promise<void> {
+  const { flags, io, client } = context;
+  const inventory = await withErrorPrefix('Nothing was changed, because the machines cannot be read: ', async () => {
+    await requireManagement(client);
+    return readInventory({ flags: {}, io });
+  });
+  const { target: listed, destination } = await findMachine(given, inventory, context);
+  const target = await checkConnection(listed, client);
+  const warnings = target.server === undefined ? [] : checkQuorum(target.server, inventory);
+  // ssh uses the first value of an option, so the user's options come first.
+  const timeout = `ConnectTimeout=${agentsOf(target).some(isUp) ? CONNECT_SECONDS : CONNECT_SECONDS_IF_DOWN}`;
+  const ssh = { ...flags, 'ssh-option': [...(flags['ssh-option'] ?? []), timeout] };
+  const destinations = destination === undefined || context.lost ? [] : [destination];
+  let problem = context.lost ? 'It is lost.' : 'No SSH destination of it is known.';
+  const onUnreachable = (_: string, error: unknown): void => void (problem = describeLoginFailure(error));
+  await withMachines(destinations, { flags: ssh, io, onUnreachable }, async ([machine], questions) => {
+    const access = machine === undefined ? problem : checkAccess(machine, target);
+    await runPlan(await planRemoval({ target, access, warnings }, context), context, questions);
+  });
+}
 
 /** Requires a management token, because other tokens do not see all volumes and voters. */
 async function requireManagement(client: ApiClient): Promise<void> {
@@ -97,6 +112,11 @@ async function findMachine(
     typed !== undefined && (leadsTo(typed, machine) || addressesOf(machine).includes(hostOf(typed.login)));
   const matches = [...named, ...inventory.filter(isReached)];
   const [target] = matches;
+  // The region lists no evicted node that was set up by hand, but the recovery of its data may be unfinished.
+  if (target === undefined && isUuid(given) && (await hasRemains(given, context.client))) {
+    const client = unlistedAgent(given, given, 'evicted');
+    return { target: { name: given, server: undefined, client, record: undefined }, destination: undefined };
+  }
   if (target === undefined)
     throw new Error(`The region has no machine ${goQuote(given)}. \`steppe machine list\` shows those that it has.`);
   if (matches.length > 1)
@@ -104,6 +124,10 @@ async function findMachine(
   const destination = typed?.given ?? (await chooseDestination(target, await readOwnDestinations(context), context));
   return { target, destination };
 }
+
+const hasRemains = async (nodeId: string, client: ApiClient): Promise<boolean> =>
+  (await client.get('/v1/volumes', { type: 'host', namespace: '*', node_id: nodeId })).length > 0 ||
+  Object.values(await readPinnedJobs(client, nodeId)).some(Boolean);
 
 /**
  * Marks the machine's node as down if it is connected to no server. A lost node stays ready until it misses its
@@ -138,9 +162,19 @@ async function planRemoval(
     );
   }
   const machine = typeof access === 'string' ? undefined : access;
-  const steps = [...(await connectionSteps(target, io)), ...removalSteps({ target, machine, client, io })];
-  const losses = node === undefined || node.state === 'evicted' ? [] : await listLosses(client, node.id);
-  const outages = node !== undefined && isUp(node) ? await readDrainWarnings(client, node.id).catch(() => []) : [];
+  const works = node !== undefined && isUp(node);
+  const request = node && { ...flags, ...context.lost, client, io, nodeId: node.id };
+  const none = { before: [], after: [], losses: [], hasVolumes: false };
+  const succession = request === undefined ? none : await (works ? planMove : planRecovery)(request);
+  const { losses } = succession;
+  // A backup is older than the data on a machine that answers.
+  if (!works && node?.state !== 'evicted' && machine !== undefined && succession.hasVolumes && flags.force !== true)
+    throw new Error(
+      `Nothing was changed, because ${name} answers over SSH, and has volumes with newer data than their backups. Run \`steppe start\` on it, and repeat this command, so that they move. To give that data up, pass -force.`,
+    );
+  const steps = [...(await connectionSteps(target, io)), ...removalSteps({ target, machine, succession, client, io })];
+  // The warnings of a drain about volumes and the ingress do not apply, because those move first.
+  const outages = works ? await readDrainWarnings(client, node.id, { movesData: true }).catch(() => []) : [];
   for (const warning of [...warnings, ...outages]) warnTo(io)(oneLine(warning));
   const plan = planOf(`To remove ${oneLine(name)}, this will:`, steps);
   const text = [
@@ -154,14 +188,14 @@ async function planRemoval(
     if (losses.length > 0 && io.isInputTerminal !== true && flags.yes !== true)
       throw new Error('Nothing was changed. To accept these losses without a terminal, pass -yes.');
     await plan.apply().catch((error: unknown) => {
-      throw new Error(`${errorMessage(error)}\n${name} is not removed yet. Repeat this command to go on.`, {
+      const command = `steppe machine remove ${node?.id ?? name}`;
+      throw new Error(`${errorMessage(error)}\n${name} is not removed yet. To go on, run \`${command}\`.`, {
         cause: error,
       });
     });
     for (const own of await readOwnDestinations(context))
       if (leadsTo(own, target) || own.given === machine?.destination) forgetMachine(own.given, io.environment);
     io.writeOut(`${(await describeLeftovers(target, machine !== undefined, client)).join('\n')}\n`);
-    if (node !== undefined) io.writeOut(await describeRecovery(client, [node.id]).catch(() => ''));
   };
   return { text, apply };
 }

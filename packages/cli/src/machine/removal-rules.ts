@@ -1,10 +1,5 @@
-import type { ApiClient } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
-import { INGRESS_JOB } from '@steppe/domain/internal';
-import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
 import { isSameMachine, isUp, type RegionMachine, type Server } from './inventory.js';
 import type { Machine } from './machines.js';
-import { isPinnedTo } from './recovery-commands.js';
 
 /** A root shell on the machine, or a sentence that says why there is none. */
 export type Access = Machine | string;
@@ -31,7 +26,7 @@ export function checkQuorum(target: Server, inventory: readonly RegionMachine[])
   const others = inventory.flatMap(({ server }) => (server === undefined || server === target ? [] : [server]));
   if (!others.some(isUp)) {
     throw new Error(
-      `Nothing was changed, because ${target.name} is the last working server, with the state of the region. Add another first.\nTo end the region, run \`steppe backup\`, and then \`steppe leave -last-server\` on that machine.`,
+      `Nothing was changed, because ${target.name} is the last working server, with the state of the region. Add another first, with \`steppe machine add -server -client USER@HOST\`.`,
     );
   }
   if (!target.isVoter) return [];
@@ -48,30 +43,5 @@ export function checkQuorum(target: Server, inventory: readonly RegionMachine[])
   const rest = namesOf(voters.filter(isUp));
   return [
     `The region then stops if ${voters.length === 1 ? rest : `one of ${rest}`} fails. \`steppe machine add -server USER@HOST\` adds a server.`,
-  ];
-}
-
-/** Lists what cannot move to another node. Each item completes the sentence "The cluster loses …". */
-export async function listLosses(client: ApiClient, nodeId: string): Promise<readonly string[]> {
-  const [created, node, ingress, backups] = await Promise.all([
-    client.get('/v1/volumes', { type: 'host', namespace: '*', node_id: nodeId }),
-    unlessMissing(client.get('/v1/node/{id}', { id: nodeId })),
-    unlessMissing(client.get('/v1/job/{id}', INGRESS_JOB)),
-    unlessMissing(client.get('/v1/job/{id}', BACKUPS_JOB)),
-  ]);
-  const configured = Object.entries(node?.HostVolumes ?? {}).filter(([, { ID }]) => !ID);
-  return [
-    ...created.map(
-      ({ Name, Namespace, HostPath }) => `the volume "${Name}" of the namespace "${Namespace}", in ${HostPath}`,
-    ),
-    ...configured.map(([name, { Path }]) => `the configured volume "${name}", in ${Path}`),
-    ...(isPinnedTo(ingress, [nodeId])
-      ? ['the ingress, and so all domains, until you run `steppe ingress enable -node=NODE`']
-      : []),
-    ...(isPinnedTo(backups, [nodeId])
-      ? [
-          'its scheduled backups, until you run `steppe backups enable`, which also revokes the management token of that job',
-        ]
-      : []),
   ];
 }

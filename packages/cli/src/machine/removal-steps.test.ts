@@ -25,6 +25,7 @@ function planRemoval(target: object, { isDraining = false, isInterrupted = false
   const steps = removalSteps({
     target: { name: 'a', ...target } as RegionMachine,
     machine: isReached ? machine : undefined,
+    succession: { before: [], after: [] },
     client: client as unknown as ApiClient,
     io,
   });

@@ -7,11 +7,13 @@ import type { CliIo } from '../shared/cli-io.js';
 import { runSteppe } from './install.js';
 import { isUp, type RegionMachine, type Server } from './inventory.js';
 import type { Machine, Step } from './machines.js';
+import type { Succession } from './succession.js';
 
 interface Removal {
   readonly target: RegionMachine;
   /** The root shell, or `undefined` if the machine cannot be reached over SSH. */
   readonly machine: Machine | undefined;
+  readonly succession: Pick<Succession, 'before' | 'after'>;
   readonly client: ApiClient;
   readonly io: CliIo;
 }
@@ -23,9 +25,14 @@ const DRAIN_DEADLINE_NS = 3_600e9;
  * step is idempotent and the record is deleted last, so a second run finishes an interrupted one.
  */
 export function removalSteps(removal: Removal): readonly Step[] {
-  const { target, machine, client } = removal;
+  const { target, machine, client, succession } = removal;
   const { server, record } = target;
-  const steps = [...clientSteps(removal), ...(server === undefined ? [] : serverSteps(server, removal))];
+  const steps = [
+    ...succession.before,
+    ...clientSteps(removal),
+    ...(server === undefined ? [] : serverSteps(server, removal)),
+    ...succession.after,
+  ].filter((step) => step !== false);
   if (record === undefined || (server !== undefined && machine === undefined)) return steps;
   const id = record.ServerID || record.NodeID;
   const forget = (): Promise<void> => retryDuringElection(() => client.delete('/v1/steppe/machine/{id}', { id }));

@@ -8,6 +8,7 @@ import { NodeStorage } from '../runtime/node-storage.js';
 import { createGroupNetworks, createHostMeter, createParts, type RuntimeParts } from '../runtime/parts/create-parts.js';
 import { systemResolver } from '../servers/system-resolver.js';
 import { UsageSampler } from '../usage/usage-sampler.js';
+import { VolumeTransfers } from '../volumes/transfer/volume-transfers.js';
 import { CsiLink, CsiService } from './csi.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
@@ -96,6 +97,12 @@ export const clientModule = new ContainerModule(({ bind }) => {
         runners: () => allocations.runners(),
         resources: () => localNode.registration?.resources,
       }),
+  );
+  provide(
+    bind(VolumeTransfers),
+    { parts: Parts },
+    ({ parts: { allocations, localNode, holds, storage } }) =>
+      new VolumeTransfers({ volumes: localNode.hostVolumes, holds, storage, runners: () => allocations.runners() }),
   );
 });
 

@@ -1,6 +1,7 @@
 import { taskAbilities } from '../drivers/task-abilities.js';
 import type { DeniedUsers } from './denied-users.js';
 import { TASK_EVENTS } from '../task-events.js';
+import { discardLoadedDump } from '../volumes/loaded-dumps.js';
 import { taskMounts, volumeProblem } from '../volumes/volume-mounts.js';
 import type { TaskDriver } from '../drivers/task-driver.js';
 import type { AttachedHook, AllocHookContext } from './allocation-hook.js';
@@ -10,8 +11,8 @@ export interface ValidationHookDeps {
   readonly drivers: ReadonlyMap<string, TaskDriver>;
   /** Users that tasks must not run as; default: none. */
   readonly deniedUsers?: DeniedUsers;
-  /** Whether the directory or the disk of a host volume is missing; default: never. */
-  readonly lacksVolume?: (path: string) => Promise<boolean | undefined>;
+  /** Says why no task may start on the directory of a host volume; default: tasks always may. */
+  readonly findVolumeProblem?: (path: string) => Promise<string | undefined>;
 }
 
 /** Refuses to start a task whose user or volumes this node does not allow. */
@@ -28,12 +29,10 @@ export const validationHook = (allocation: AllocHookContext, deps: ValidationHoo
       if (problem !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', problem), 'stop');
       // The node may not have noticed a missing volume yet, and a container engine would create an empty directory.
       for (const { source } of taskMounts(input)) {
-        if (await deps.lacksVolume?.(source))
-          throw hookFailure(
-            TASK_EVENTS.hookFailed('volumes', `the directory ${source} is missing, or its disk is not mounted`),
-            'stop',
-          );
+        const reason = await deps.findVolumeProblem?.(source);
+        if (reason !== undefined) throw hookFailure(TASK_EVENTS.hookFailed('volumes', reason), 'stop');
       }
+      await discardLoadedDump(input);
     },
   }),
 });

@@ -60,3 +60,4 @@ export { TASK_EVENTS } from '../task-events.js';
 export { decodeAllocRecord } from '../alloc/stored-alloc-record.js';
 export { unresolvedInConfig, unresolvedInText } from '../interpolation/references.js';
 export { DEFAULT_ALLOWED } from '../interpolation/host-environment.js';
+export { VolumeTransfers, type LocalVolume } from '../volumes/transfer/volume-transfers.js';

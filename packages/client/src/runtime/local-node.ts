@@ -17,6 +17,7 @@ import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../op
 import type { CsiService } from '../volumes/csi-service.js';
 import type { HostVolumeManager } from '../volumes/host-volume-manager.js';
 import { OfferedVolumes } from '../volumes/offered-volumes.js';
+import type { VolumeHolds } from '../volumes/transfer/volume-holds.js';
 import { DynamicMetadata } from './dynamic-metadata.js';
 import { FingerprintLists } from './fingerprint-lists.js';
 import type { NodeStorage } from './node-storage.js';
@@ -31,6 +32,7 @@ export interface LocalNodeDeps {
   readonly enabledDrivers: ReadonlyMap<string, TaskDriver>;
   readonly driverWatch: DriverWatch;
   readonly volumes: HostVolumeManager | undefined;
+  readonly holds: Pick<VolumeHolds, 'isHeld' | 'load'>;
   readonly csi?: Pick<CsiService, 'registration'> | undefined;
   readonly diskPressure: Pick<DiskPressure, 'start' | 'shortage'>;
   readonly clock: Clock;

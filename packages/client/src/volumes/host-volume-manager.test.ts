@@ -9,6 +9,7 @@ import { ServerCaller } from '../servers/server-caller.js';
 import { ServerList } from '../servers/server-list.js';
 import { FixedRandom } from '../testing/fixed-random.js';
 import { MkdirPlugin } from './mkdir-plugin.js';
+import { VolumeHolds } from './transfer/volume-holds.js';
 import { HostVolumeManager } from './host-volume-manager.js';
 
 let directory = '';
@@ -40,6 +41,7 @@ async function create(stored: readonly unknown[], volumes: readonly StoredVolume
       updateVolumes: async () => undefined,
     },
     caller: new ServerCaller({ holdTimeoutMs: 1 }, { ...deps, servers }),
+    holds: new VolumeHolds({ ...deps, onChange: () => undefined }),
     plugins: [new MkdirPlugin(directory)],
     file,
   });

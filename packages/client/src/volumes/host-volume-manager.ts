@@ -1,5 +1,5 @@
 import type { HostVolume, StoredVolume, VolumeReport } from '@steppe/domain';
-import { distinctCapabilities } from '@steppe/domain/internal';
+import { distinctCapabilities, ORIGIN_PARAMETER } from '@steppe/domain/internal';
 import { decodeStored, STORED_VOLUME } from '@steppe/domain/schema/internal';
 import { Backoff, sleep, type Clock, type Logger, type Random } from '@steppe/runtime';
 import { makeDirectoryDurably, rateLimitedLogger, replaceFile, requireMounts } from '@steppe/runtime/internal';
@@ -14,6 +14,7 @@ import type { ServerCaller } from '../servers/server-caller.js';
 import { levelOfFailure } from '../servers/server-failure.js';
 import type { VolumeLink } from '../servers/volume-link.js';
 import { isMissing } from './directory-watch.js';
+import type { VolumeHolds } from './transfer/volume-holds.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
 export interface HostVolumeManagerDeps {
@@ -21,6 +22,7 @@ export interface HostVolumeManagerDeps {
   readonly link: VolumeLink;
   readonly caller: ServerCaller;
   readonly plugins: readonly VolumePlugin[];
+  readonly holds: Pick<VolumeHolds, 'hold' | 'load'>;
   /** File that keeps the list of volumes while the agent is stopped; `undefined` for none. */
   readonly file: string | undefined;
   readonly clock: Clock;
@@ -138,6 +140,7 @@ export class HostVolumeManager {
       try {
         const isKnown = step === 'keep' && this.#volumes[name]?.created?.id === id;
         if (!isKnown) report = { ...report, ...(await this.#do(volume)) };
+        if (!isKnown && step !== 'delete') await this.#deps.holds.load(report.hostPath);
         const created = { id, namespace, requestedCapabilities: distinctCapabilities(requestedCapabilities) };
         if (step !== 'delete') offered.set(name, { path: report.hostPath, readOnly: false, created });
       } catch (error) {
@@ -183,6 +186,8 @@ export class HostVolumeManager {
     if (hostPath !== '' && (await isMissing(path)) === true)
       throw new Error(`the directory ${path} is missing; put it back, or create it to continue without its data`);
     const created = await plugin.create(volume);
+    // Jobs wait for the name, so the volume must not be offered before it has the data of its predecessor.
+    if (hostPath === '' && Object.hasOwn(volume.parameters, ORIGIN_PARAMETER)) await this.#deps.holds.hold(path);
     if (step === 'create') await this.#flush(created.hostPath);
     return created;
   }

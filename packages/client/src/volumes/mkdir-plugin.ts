@@ -1,4 +1,5 @@
 import type { StoredVolume } from '@steppe/domain';
+import { ORIGIN_PARAMETER } from '@steppe/domain/internal';
 import {
   captureProgram,
   findRemoteMount,
@@ -13,7 +14,7 @@ import { removePath } from '../alloc-fs/remove-tree.js';
 import { TOOL_PATH } from '../host/system-tools.js';
 import type { VolumePlugin } from './volume-plugin.js';
 
-const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid']);
+const PARAMETERS: ReadonlySet<string> = new Set(['mode', 'uid', 'gid', 'backup', ORIGIN_PARAMETER]);
 const DEFAULT_MODE = 0o700;
 const DELETE_TIMEOUT_MS = 3_600_000;
 
@@ -37,6 +38,9 @@ export class MkdirPlugin implements VolumePlugin {
     const { mode, uid, gid } = settingsOf(volume.parameters);
     await requireMounts(path);
     await makeDirectoryDurably(path);
+    // A successor has got its mode and its owner with the data of its predecessor.
+    if (volume.step === 'keep' && Object.hasOwn(volume.parameters, ORIGIN_PARAMETER))
+      return { hostPath: path, capacityBytes: 0 };
     await chmod(path, mode);
     if (uid !== undefined || gid !== undefined) await chown(path, uid ?? -1, gid ?? -1);
     // This flushes its mode and owner.
@@ -59,6 +63,7 @@ function settingsOf(parameters: Readonly<Record<string, string>>) {
   for (const name of Object.keys(parameters)) {
     if (!PARAMETERS.has(name)) throw invalid(name, `unknown mkdir parameter: "${name}"`);
   }
+  if (!['true', 'false'].includes(parameters['backup'] ?? 'true')) throw invalid('backup', 'it must be true or false');
   const number = (name: string, base: 8 | 10): number | undefined => {
     const text = parameters[name];
     if (text === undefined) return undefined;

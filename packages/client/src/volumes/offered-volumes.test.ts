@@ -3,6 +3,8 @@ import { createTempDirectory, eventually, RecordingLogger, SimClock } from '@ste
 import { mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { OfferedVolumes } from './offered-volumes.js';
+import { VolumeHolds } from './transfer/volume-holds.js';
+import { holdVolume } from './transfer/volume-stage.js';
 
 function create(names = ['static']) {
   const root = join(createTempDirectory(), 'disk');
@@ -15,7 +17,9 @@ function create(names = ['static']) {
   };
   const clock = new SimClock();
   const configured = Object.fromEntries(names.map((name) => [name, volume]));
-  const volumes = new OfferedVolumes(configured, { volumes: dynamic, clock, logger: new RecordingLogger() });
+  const logger = new RecordingLogger();
+  const holds = new VolumeHolds({ logger, onChange: () => undefined });
+  const volumes = new OfferedVolumes(configured, { volumes: dynamic, holds, clock, logger });
   return { root, clock, volumes };
 }
 
@@ -41,4 +45,13 @@ test('never offers a volume that is missing at the start, and names only some of
   await volumes.start();
   expect(volumes.offered).toEqual({});
   expect(volumes.notices).toEqual([expect.stringMatching(/^.{100,130}\.\.\. \(100 in all\)$/)]);
+});
+
+test('a volume that an earlier agent has held is not offered, and no task may start on it', async () => {
+  const { root, volumes } = create();
+  mkdirSync(root);
+  await holdVolume(root);
+  await volumes.start();
+  expect([volumes.offered, volumes.notices]).toEqual([{}, [expect.stringMatching(/unfinished: dynamic, static$/)]]);
+  expect(await volumes.findProblem(root)).toContain('is unfinished');
 });

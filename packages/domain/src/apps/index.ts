@@ -24,6 +24,5 @@ export {
 } from './app-marks.js';
 export { prefersDifferentNodes, startsReplacementFirst } from './app-placement.js';
 export { isIngress } from './ingress-job.js';
-export { isHalfRestored } from './half-restored.js';
 export { changedValues, revertedValues, splitStored, withStored } from './task-env.js';
 export { describeTraffic } from './traffic-text.js';

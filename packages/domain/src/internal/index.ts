@@ -191,6 +191,7 @@ export {
   decodeNodeNotices,
   COPY_REFUSAL,
   KEPT_DATA_NOTICE,
+  HELD_VOLUMES_NOTICE,
   MISSING_VOLUMES_NOTICE,
   SERVER_COPY_REFUSAL,
 } from '../node/node-notices.js';
@@ -229,6 +230,7 @@ export { canonicalReadJob } from '../job/canonical-job.js';
 export { problemText } from '../job/checks/problem-text.js';
 export { jobWarnings, warningText } from '../job/checks/warnings.js';
 export type { Affinity, Constraint, Spread } from '../job/constraint.js';
+export { timeZone } from '../job/cron/time-zone.js';
 export { encodeLaunch, nextLaunch } from '../job/cron/next-launch.js';
 export { jobDiffSteps } from '../job/diff/job-diff.js';
 export { splitFlag } from '../job/file/variable-values.js';
@@ -263,3 +265,5 @@ export { parseDuration } from '../job/document/durations.js';
 export { parseStorageSize } from '../values/byte-size.js';
 export { EXPOSURE_KINDS } from '../node/exposure-kinds.js';
 export { isSameDigest, secretDigest } from '../values/secret-digest.js';
+export { DUMP_FILE, LOAD_TASK, ORIGIN_PARAMETER, REPORT_BYTES, SAVE_ACTION } from '../volume/volume-transfer.js';
+export type { ArchiveReport } from '../volume/volume-transfer.js';

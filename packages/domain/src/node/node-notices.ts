@@ -5,6 +5,7 @@ import { RESTART_NOTICE } from './planned-restart.js';
 export const KEPT_DATA_NOTICE = 'It keeps the data of allocations that the servers do not know';
 export const COPY_NOTICE = 'A copy of this node is held back';
 export const MISSING_VOLUMES_NOTICE = 'It lacks the directories of host volumes';
+export const HELD_VOLUMES_NOTICE = 'It holds host volumes whose restore or move is unfinished';
 
 /** Begins the refusal of a machine whose node is in use. */
 export const COPY_REFUSAL = 'another machine runs as this node';
@@ -16,6 +17,7 @@ const NOTICES = [
   ['restarting', RESTART_NOTICE],
   ['copied', COPY_NOTICE],
   ['missing-volume', MISSING_VOLUMES_NOTICE],
+  ['held-volume', HELD_VOLUMES_NOTICE],
   ['kept', KEPT_DATA_NOTICE],
 ] as const;
 

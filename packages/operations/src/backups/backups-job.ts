@@ -21,6 +21,8 @@ const SETTINGS = v.object({
   keepMonthly: v.number(),
   memory: v.number(),
   nodeId: v.string(),
+  /** Patterns of the volumes that are not backed up. */
+  exclude: v.optional(v.array(v.string())),
 });
 
 export type BackupSettings = v.InferOutput<typeof SETTINGS>;
@@ -42,17 +44,6 @@ export async function readSettings(client: ApiClient): Promise<BackupSettings | 
 
 export const nextRunMs = ({ at, timeZone }: Pick<BackupSettings, 'at' | 'timeZone'>): number | undefined =>
   nextLaunch({ enabled: true, spec: at, specs: [], specType: 'cron', prohibitOverlap: true, timeZone }, Date.now());
-
-/**
- * Returns the flags of `restic forget`. Without `--keep-within`, a manual run would displace that day's earlier
- * backup.
- */
-export const retentionFlags = ({ keepDaily, keepWeekly, keepMonthly }: BackupSettings): readonly string[] => [
-  '--keep-within=1d',
-  `--keep-daily=${keepDaily}`,
-  `--keep-weekly=${keepWeekly}`,
-  `--keep-monthly=${keepMonthly}`,
-];
 
 export const backupsJob = (settings: BackupSettings, program: ShippedProgram): JobInput => ({
   ...batchJob(BACKUPS_JOB.id, settings, program, MAX_RUN_MS),

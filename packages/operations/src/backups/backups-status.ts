@@ -1,8 +1,8 @@
 import type { ApiClient } from '@steppe/api';
 import { judgeBackup, type BackupProblem } from '@steppe/apps/internal';
-import { judgeRegion, listRecords, type OwnedRecord } from './backup-records.js';
+import { findRecord, judgeRegion, listRecords, type OwnedRecord } from './backup-records.js';
 import { nextRunMs, readSettings } from './backups-job.js';
-import { listVolumes, type VolumeSurvey } from './covered-volumes.js';
+import { surveyVolumes, type BackupTarget, type VolumeSurvey } from './covered-volumes.js';
 import { readStoredSecrets } from './stored-secrets.js';
 
 export interface BackupResult {
@@ -24,7 +24,13 @@ export interface BackupsStatus {
   readonly NextRun: string | null;
   readonly Region: BackupResult;
   readonly Apps: readonly (BackupResult & { readonly Namespace: string; readonly Name: string })[];
-  readonly OtherVolumes: VolumeSurvey['others'];
+  /** The volumes that belong to no app. */
+  readonly Volumes: readonly (BackupResult & Readonly<Record<'Namespace' | 'Name' | 'NodeID', string>>)[];
+  /** The volumes that are not backed up. */
+  readonly OtherVolumes: VolumeSurvey['leftOut'];
+  readonly Exclude: readonly string[];
+  /** When a part of the repository was last read back without an error. */
+  readonly LastCheck: string | null;
 }
 
 const timeOf = (ms: number | undefined): string | null => (ms === undefined ? null : new Date(ms).toJSON());
@@ -38,12 +44,18 @@ const resultOf = (record: OwnedRecord | undefined, problem: BackupProblem | unde
 export async function readBackupsStatus(client: ApiClient): Promise<BackupsStatus | undefined> {
   const settings = await readSettings(client);
   if (settings === undefined) return undefined;
-  const [records, volumes, secrets] = await Promise.all([
+  const [records, csi, secrets] = await Promise.all([
     listRecords(client),
-    listVolumes(client),
+    client.get('/v1/volumes?type=csi', { namespace: '*' }),
     readStoredSecrets(client),
   ]);
-  const nowMs = Date.now();
+  const { exclude = [] } = settings;
+  const { targets, leftOut } = await surveyVolumes(client, { exclude, recorded: records.apps });
+  const [nowMs, recordOf] = [Date.now(), findRecord(records)];
+  const judge = (target: BackupTarget): BackupResult => {
+    const record = recordOf(target.record);
+    return resultOf(record, record && judgeBackup(record, nowMs));
+  };
   return {
     Enabled: true,
     Repository: secrets?.repository.url ?? '',
@@ -55,10 +67,17 @@ export async function readBackupsStatus(client: ApiClient): Promise<BackupsStatu
     Running: records.runs.some(({ Status }) => Status === 'running'),
     NextRun: timeOf(nextRunMs(settings)),
     Region: resultOf(records.region, judgeRegion(records, nowMs)),
-    Apps: volumes.apps.map(({ namespace, app }) => {
-      const record = records.apps.find((each) => each.namespace === namespace && each.app === app);
-      return { Namespace: namespace, Name: app, ...resultOf(record, record && judgeBackup(record, nowMs)) };
-    }),
-    OtherVolumes: volumes.others,
+    Apps: targets.flatMap((each) => ('app' in each ? { Namespace: each.namespace, Name: each.app, ...judge(each) } : [])),
+    Volumes: targets.flatMap((each) =>
+      'volume' in each
+        ? { Namespace: each.namespace, Name: each.volume.name, NodeID: each.volume.nodeId, ...judge(each) }
+        : [],
+    ),
+    OtherVolumes: [
+      ...leftOut,
+      ...(csi ?? []).map(({ ID, Namespace }) => ({ Name: ID, Namespace, NodeID: '', Reason: 'it is a CSI volume' })),
+    ],
+    Exclude: exclude,
+    LastCheck: timeOf(records.region?.checkedMs),
   };
 }

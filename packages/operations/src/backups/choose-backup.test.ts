@@ -6,7 +6,7 @@ const backups = [
   { id: 'aa22', file: 'a', host: 'one' },
   { id: 'bb11', file: 'b', host: 'one' },
   { id: 'cc11', file: 'b', host: 'two' },
-].map((each, timeMs) => ({ ...each, timeMs, bytes: 1 }));
+].map((each, timeMs) => ({ ...each, timeMs, bytes: 1, isTorn: false, markId: '' }));
 const ALL = { backups, unreadable: [] };
 
 test('a backup is chosen only if the choice is clear', () => {
@@ -22,4 +22,9 @@ test('while a snapshot is unreadable, only an ID chooses a backup', () => {
   expect(chooseBackup(listing, 'aa1', 'a').id).toBe('aa11');
   for (const wanted of ['latest', 'dd'])
     expect(() => chooseBackup(listing, wanted, 'a')).toThrow('cannot read the snapshot dd11, and 1 more');
+});
+
+test('a copy that may be torn is never the latest, and is chosen by its ID', () => {
+  const listing = { ...ALL, backups: backups.map((each) => ({ ...each, isTorn: each.id === 'aa22' })) };
+  expect([chooseBackup(listing, 'latest', 'a').id, chooseBackup(listing, 'aa2', 'a').id]).toEqual(['aa11', 'aa22']);
 });

@@ -8,7 +8,7 @@ import { describeUnreadable, type BackupListing, type StoredBackup } from './res
 export function chooseBackup({ backups, unreadable }: BackupListing, wanted: string, file: string): StoredBackup {
   const isLatest = wanted === 'latest';
   const matches = backups.filter((each) =>
-    isLatest ? each.file === file : wanted !== '' && each.id.startsWith(wanted),
+    isLatest ? each.file === file && !each.isTorn : wanted !== '' && each.id.startsWith(wanted),
   );
   const newest = matches.at(-1);
   const advice = '`steppe backups list` shows the IDs';
@@ -17,7 +17,7 @@ export function chooseBackup({ backups, unreadable }: BackupListing, wanted: str
       `${describeUnreadable(unreadable)}, so the backup that you want may be missing. Try again, or name another; ${advice}`,
     );
   if (newest === undefined)
-    throw new Error(`The repository has no backup ${isLatest ? `of ${describeFile(file)}` : `"${wanted}"`}; ${advice}`);
+    throw new Error(`The repository has no ${isLatest ? `good backup of ${describeFile(file)}` : `backup "${wanted}"`}; ${advice}`);
   if (!isLatest && matches.length > 1) throw new Error(`Several backups have an ID that begins with "${wanted}"`);
   if (matches.some(({ host }) => host !== newest.host))
     throw new Error(`Several regions have stored ${describeFile(file)} in the repository, so name a backup; ${advice}`);

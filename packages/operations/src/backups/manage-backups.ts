@@ -3,7 +3,7 @@ import type { ApiClient } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
 import { judgeBackup, updateBackupRecord, type BackupProblem, type BackupRecord } from '@steppe/apps/internal';
 import { errorMessage } from '@steppe/values';
-import { carryOver, judgeRegion, listRecords, REGION_RECORD } from './backup-records.js';
+import { carryOver, judgeRegion, listOwnRecords, listRecords, REGION_RECORD } from './backup-records.js';
 import { TRIAL_JOB } from './backups-job.js';
 import { deleteJobTokens, listJobTokens } from './job-tokens.js';
 import { BACKUPS_JOB, secretsVariable } from './stored-secrets.js';
@@ -34,10 +34,10 @@ export async function disableBackups(session: OperatorSession): Promise<void> {
 }
 
 export async function stopRuns(client: ApiClient): Promise<void> {
-  for (const { ID: id } of (await listRecords(client)).runs) await client.delete('/v1/job/{id}', { id });
+  for (const { ID: id } of (await listOwnRecords(client)).runs) await client.delete('/v1/job/{id}', { id });
 }
 
-/** Records when the next backup of the region and of each app is due. `undefined` means that backups are off. */
+/** Records when the next backup of the region, each app and each volume is due. `undefined` means that backups are off. */
 export async function setDueTime(
   { client, clientFor, warn }: OperatorSession,
   dueMs: number | undefined,
@@ -47,7 +47,7 @@ export async function setDueTime(
     dueMs === undefined ? { dueMs, failure: undefined } : { dueMs, ...carryOver(problem) };
   if (dueMs !== undefined || records.region !== undefined)
     await updateBackupRecord(client, REGION_RECORD, change(judgeRegion(records, Date.now())));
-  for (const record of records.apps) {
+  for (const record of [...records.apps, ...records.volumes]) {
     const { namespace, app } = record;
     await updateBackupRecord(clientFor(namespace), app, change(judgeBackup(record, Date.now()))).catch(
       (error: unknown) => warn(`the record of ${namespace}/${app} stays: ${errorMessage(error)}`),

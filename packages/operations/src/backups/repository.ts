@@ -1,6 +1,8 @@
+import type { KnownVolume } from '@steppe/apps/internal';
 import type { Environment } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import { isAbsolute } from 'node:path';
+import { escape, unescape } from 'node:querystring';
 
 const REQUIRED_FOR_S3 = ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY'] as const;
 /** The variables with which restic reaches the storage. */
@@ -36,6 +38,25 @@ export function parseVolumeFile(file: string): VolumeName | undefined {
   return namespace === undefined || app === undefined || volume === undefined ? undefined : { namespace, app, volume };
 }
 
+/** The name of the copy of the ingress's Traefik. */
+export const TRAEFIK_FILE = 'traefik';
+
+interface HostVolumeName extends Pick<KnownVolume, 'namespace' | 'name' | 'origin'> {
+  /** Whether the file is an archive of the volume, or the output of its job's action. */
+  readonly kind: 'tar' | 'dump';
+}
+
+/** The name of the backup of a volume that belongs to no app. Its origin stays the same when it moves. */
+export const hostVolumeFile = (volume: Omit<HostVolumeName, 'kind'>, kind: HostVolumeName['kind']): string =>
+  `host+${[volume.namespace, volume.name, volume.origin].map((part) => escape(part)).join('+')}.${kind}`;
+
+export function parseHostVolumeFile(file: string): HostVolumeName | undefined {
+  const [, namespace, name = '', origin = '', kind] = /^host\+([^+]*)\+([^+]+)\+([^+]+)\.(tar|dump)$/.exec(file) ?? [];
+  if (namespace === undefined) return undefined;
+  const parts = { namespace: unescape(namespace), name: unescape(name), origin: unescape(origin) };
+  return { ...parts, kind: kind === 'dump' ? kind : 'tar' };
+}
+
 /** Picks the named environment variables that have a value. */
 export const variablesIn = (
   environment: Environment,
@@ -58,9 +79,12 @@ export function checkRepository({ url, credentials }: Omit<Repository, 'passphra
 export function contentOf(file: string): string {
   const name = parseVolumeFile(file);
   if (name !== undefined) return oneLine(`volume ${name.namespace}/${name.app}/${name.volume}`);
-  return file === CLUSTER_FILE ? 'cluster' : oneLine(file);
+  const host = parseHostVolumeFile(file);
+  if (host !== undefined)
+    return oneLine(`${host.kind === 'dump' ? 'dump' : 'volume'} ${host.namespace && `${host.namespace}/`}${host.name}`);
+  return file === CLUSTER_FILE ? 'cluster' : file === TRAEFIK_FILE ? 'program traefik' : oneLine(file);
 }
 
 /** Like {@link contentOf}, for use within a sentence. */
 export const describeFile = (file: string): string =>
-  file === CLUSTER_FILE || parseVolumeFile(file) !== undefined ? `the ${contentOf(file)}` : contentOf(file);
+  contentOf(file) === oneLine(file) ? oneLine(file) : `the ${contentOf(file)}`;

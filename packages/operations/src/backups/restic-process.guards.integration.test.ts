@@ -52,7 +52,7 @@ test('a file is not marked as complete if restic succeeds before the end of its 
 
 test('a backup is read only with the size that was stored', async () => {
   const restic = await installRestic('[ "$4 $5 $6" = "dump id /a" ] && printf data').open();
-  const read = (bytes: number) => text(restic.read({ id: 'id', file: 'a', host: '', timeMs: 0, bytes }));
+  const read = (bytes: number) => text(restic.read({ id: 'id', file: 'a', host: '', timeMs: 0, isTorn: false, markId: '', bytes }));
   expect(await read(4)).toBe('data');
   for (const bytes of [3, 5]) await expect(read(bytes)).rejects.toThrow(`4 bytes of the backup, instead of ${bytes}`);
 });

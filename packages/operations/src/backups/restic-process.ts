@@ -21,8 +21,18 @@ const MAX_MESSAGES = 8_000;
 const GRACE_MS = 5_000;
 /** restic repeats a request for minutes, even if the storage has refused it. */
 const RETRY = / returned error, retrying after [\w.\u00B5]{1,30}: (.{0,1000})\n/g;
-const REFUSAL = /access denied|signature|access key|bucket does not exist/i;
+const REFUSAL = /access denied|signature|access key|bucket does not exist|free drive|insufficient storage|quota|cap exceeded/i;
 const MAX_FUTILE_RETRIES = 3;
+
+export class ResticFailure extends Error {
+  /** @param output - the end of what restic has printed to its standard error */
+  constructor(
+    message: string,
+    readonly output: string,
+  ) {
+    super(message);
+  }
+}
 
 interface Call extends ResticOptions {
   readonly input?: Chunks | undefined;
@@ -43,6 +53,8 @@ export async function* streamRestic(
     ...variablesIn(repository.credentials),
     // restic's manual recommends this setting for machines with little memory.
     GOGC: '20',
+    // restic sizes its pools of workers, and so its memory, by this number, which defaults to that of the cores.
+    GOMAXPROCS: '2',
     RESTIC_REPOSITORY: repository.url,
     RESTIC_PASSWORD: repository.passphrase,
   };
@@ -81,7 +93,7 @@ export async function* streamRestic(
     yield* child.stdout;
     const code = await closed;
     if (code !== 0 || !hasAllInput || failure !== undefined)
-      throw new Error(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`);
+      throw new ResticFailure(causeIn(messages) || `restic ended early (${child.signalCode ?? code})`, messages);
   } catch (error) {
     throw failure ?? error;
   } finally {

@@ -1,6 +1,5 @@
 import { afterEach, expect, jest, test } from '@jest/globals';
 import { Readable } from 'node:stream';
-import { DEFAULT_SETTINGS, retentionFlags } from './backups-job.js';
 import type { Chunks } from './restic-process.js';
 import { Restic } from './restic.js';
 
@@ -12,7 +11,11 @@ interface Snapshot {
   readonly tags: readonly string[];
 }
 
-const POLICY = ['--keep-daily=1'];
+/** Keeps the newest backup of each file. */
+const retain = async (restic: Restic, sinceMs = 0): Promise<void> =>
+  restic.retain(await restic.list(), sinceMs, (all) =>
+    all.filter((each) => all.findLast(({ file }) => file === each.file) !== each),
+  );
 const flagOf = (args: readonly string[], name: string): string =>
   args.find((arg) => arg.startsWith(`--${name}=`))?.slice(name.length + 3) ?? '';
 const content = (text: string): Chunks => Readable.from([Buffer.from(text)]);
@@ -22,7 +25,7 @@ async function* cutOff(): Chunks {
   throw new Error('the input was cut off');
 }
 
-/** Imitates the commands of restic. Its only policy keeps the newest snapshot of each path, and a policy is required. */
+/** Imitates the commands of restic. */
 class FakeRepository {
   snapshots: Snapshot[] = [];
   /** The IDs that the storage lists although `restic snapshots` leaves them out. */
@@ -47,8 +50,8 @@ class FakeRepository {
     if (command === 'list') return [...this.ids, ...this.unreadable(), ''].join('\n');
     if (command === 'snapshots') return JSON.stringify(this.snapshots.toReversed());
     if (command === 'backup') await this.#backUp(args, input);
-    if (command === 'forget') this.#forget(args);
-    if (command === 'prune') this.pruned += 1;
+    if (command === 'forget') this.snapshots = this.snapshots.filter(({ id }) => !args.includes(id));
+    if (args.includes('--prune')) this.pruned += 1;
     return '';
   }
 
@@ -64,18 +67,6 @@ class FakeRepository {
     });
     for await (const _ of input ?? []);
   }
-
-  #forget(args: readonly string[]): void {
-    const [host, tag] = [flagOf(args, 'host'), flagOf(args, 'tag')];
-    const isByPath = flagOf(args, 'group-by') === 'paths';
-    const chosen = this.snapshots.filter(
-      ({ hostname, tags }) => (host === '' || hostname === host) && (tag === '' || tags.includes(tag)),
-    );
-    const isOld = (each: Snapshot): boolean =>
-      chosen.includes(each) && chosen.findLast(({ paths }) => !isByPath || paths[0] === each.paths[0]) !== each;
-    const hasPolicy = POLICY.every((flag) => args.includes(flag));
-    this.snapshots = this.snapshots.filter((each) => (hasPolicy ? !isOld(each) : !args.includes(each.id)));
-  }
 }
 
 afterEach(() => void jest.restoreAllMocks());
@@ -85,7 +76,7 @@ test('only files that were stored to their end are listed, the oldest first', as
   expect(await restic.store('a', content('one'))).toBe(3);
   await expect(restic.store('a', cutOff())).rejects.toThrow('cut off');
   await restic.store('b', content('three'));
-  expect(await restic.list()).toEqual({
+  expect(await restic.list()).toMatchObject({
     backups: [
       { id: 's1', host: 'eu', file: 'a', timeMs: 1_000, bytes: 3 },
       { id: 's4', host: 'eu', file: 'b', timeMs: 4_000, bytes: 5 },
@@ -99,7 +90,7 @@ test('retention keeps the newest complete backup of each file, although a later 
   const restic = repository.open('eu');
   for (const file of ['a', 'a', 'b']) await restic.store(file, content('data'));
   await expect(restic.store('a', cutOff())).rejects.toThrow('cut off');
-  await restic.retain(POLICY);
+  await retain(restic);
   expect([repository.ids, repository.pruned]).toEqual([['s3', 's4', 's5', 's6'], 1]);
 });
 
@@ -111,7 +102,7 @@ test('retention leaves the snapshots of other regions and other programs alone',
   const foreign = { hostname: 'eu', time: new Date(0).toJSON(), paths: ['/a'] };
   repository.snapshots.unshift({ ...foreign, id: 'tagged', tags: ['weekly'] }, { ...foreign, id: 'plain', tags: [] });
   const before = repository.ids;
-  await own.retain(POLICY);
+  await retain(own);
   expect(repository.ids).toEqual(before);
 });
 
@@ -121,7 +112,7 @@ test('nothing is deleted while a snapshot is unreadable, because it may be the m
   for (const file of ['a', 'a']) await restic.store(file, content('data'));
   repository.snapshots.pop();
   repository.unreadable = () => ['s4'];
-  await expect(restic.retain(POLICY)).rejects.toThrow(/^restic cannot read the snapshot s4$/);
+  await expect(retain(restic)).rejects.toThrow(/^restic cannot read the snapshot s4$/);
   expect([repository.ids, repository.pruned]).toEqual([['s1', 's2', 's3'], 0]);
   expect(await restic.list()).toMatchObject({ backups: [{ id: 's1' }], unreadable: ['s4'] });
 });
@@ -135,15 +126,23 @@ test('a snapshot that is deleted during a listing does not count as unreadable',
 
 test('a repository without incomplete files is never asked to forget nothing', async () => {
   const restic = new FakeRepository().open('eu');
-  await restic.retain(POLICY);
-  expect(jest.spyOn(Restic.prototype, 'run')).not.toHaveBeenCalledWith(['forget']);
+  await retain(restic);
+  expect(jest.spyOn(Restic.prototype, 'run')).not.toHaveBeenCalledWith(['forget', '--prune']);
 });
 
-test('the policy keeps the last day, and each count of the settings', () => {
-  expect(retentionFlags({ ...DEFAULT_SETTINGS, nodeId: '' })).toEqual([
-    '--keep-within=1d',
-    '--keep-daily=7',
-    '--keep-weekly=4',
-    '--keep-monthly=6',
-  ]);
+test('a backup of an earlier run stays if the storage fails to list its mark', async () => {
+  const repository = new FakeRepository();
+  const restic = repository.open('eu');
+  await restic.store('a', content('data'));
+  repository.snapshots.pop();
+  await retain(restic, 5_000);
+  expect(repository.ids).toEqual(['s1']);
+});
+
+test('a copy that may be torn is listed as such, and has no mark that calls it complete', async () => {
+  const repository = new FakeRepository();
+  const restic = repository.open('eu');
+  await restic.store('a', content('data'), { isTorn: () => true });
+  expect((await restic.list()).backups).toMatchObject([{ isTorn: true }]);
+  expect(repository.snapshots.flatMap(({ tags }) => tags)).not.toContain('steppe-complete');
 });

@@ -11,6 +11,9 @@ import { Restic } from './restic.js';
 const environment = process.env;
 const CONTENT = randomBytes(3 << 20);
 
+const keepLast = async (restic: Restic): Promise<void> =>
+  restic.retain(await restic.list(), 0, (all) => all.slice(0, -1));
+
 async function* chunksOf(content: Buffer, failure?: Error): Chunks {
   yield await Promise.resolve(content);
   if (failure !== undefined) throw failure;
@@ -44,7 +47,7 @@ skipUnless(
     );
     expect((await restic.list()).backups.map(({ bytes }) => bytes)).toEqual([3, CONTENT.length]);
 
-    await restic.retain(['--keep-last=1']);
+    await keepLast(restic);
 
     expect(JSON.parse(await restic.run(['snapshots', '--json']))).toHaveLength(2);
     const reader = await open({ credentials: s3.readOnly });
@@ -96,7 +99,7 @@ skipUnless(
   rmSync(mark);
   writeFileSync(mark, randomBytes(content.length));
 
-  await expect(restic.retain(['--keep-last=1'])).rejects.toThrow(`cannot read the snapshot ${id}`);
+  await expect(keepLast(restic)).rejects.toThrow(`cannot read the snapshot ${id}`);
 
   writeFileSync(mark, content);
   expect(await restic.list()).toMatchObject({ backups: [{ file: 'a.tar' }], unreadable: [] });

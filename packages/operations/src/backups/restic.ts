@@ -7,11 +7,17 @@ import { Readable } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import * as v from 'valibot';
 import type { Repository } from './repository.js';
-import { streamRestic, type Chunks, type ResticOptions } from './restic-process.js';
+import { ResticFailure, streamRestic, type Chunks, type ResticOptions } from './restic-process.js';
 
 const OPEN_TIMEOUT_MS = 30_000;
 const DATA_TAG = 'steppe';
 const MARK_TAG = 'steppe-complete';
+/** A copy that may be torn has a mark of its own, so that no version takes it for a good one. */
+const TORN_TAG = 'steppe-torn';
+/** `restic repair snapshots` gives this tag to a snapshot from which it has removed lost data. */
+const REPAIRED_TAG = 'repaired';
+const OLDEST_MINOR_VERSION = 14;
+const CORRUPT = /repository contains errors|LoadIndex returned errors/;
 const ABSENT = /specified key does not exist|config: no such file/i;
 
 const STRINGS = v.array(v.string());
@@ -30,6 +36,8 @@ interface Options extends ResticOptions {
   readonly host?: string;
   /** Whether to create the repository if it does not exist. Its bucket must exist. */
   readonly creates?: boolean;
+  /** Whether each stored file is read back before it is marked as complete. */
+  readonly readsBack?: boolean;
 }
 
 /** A complete file in a repository. */
@@ -42,6 +50,17 @@ export interface StoredBackup {
   /** When restic began to read it. */
   readonly timeMs: number;
   readonly bytes: number;
+  /** Whether its files may not fit together. Such a backup is restored only by its ID. */
+  readonly isTorn: boolean;
+  readonly digest?: string | undefined;
+  /** The ID of the snapshot that marks it as complete. */
+  readonly markId: string;
+}
+
+interface StoreOptions {
+  /** This function is called when the content has ended. */
+  readonly isTorn?: () => boolean;
+  readonly digest?: string;
 }
 
 export interface BackupListing {
@@ -49,6 +68,8 @@ export interface BackupListing {
   readonly backups: readonly StoredBackup[];
   /** The IDs of the snapshots that could not be read. Each may stand for a file that `backups` lacks. */
   readonly unreadable: readonly string[];
+  /** This region's snapshots that belong to no complete file, as far as the others could be read. */
+  readonly unpaired?: readonly Pick<StoredBackup, 'id' | 'timeMs'>[];
 }
 
 /**
@@ -60,11 +81,15 @@ export class Restic {
   private constructor(
     readonly repository: Repository,
     private readonly options: Options,
+    private readonly minorVersion: number,
   ) {}
 
   /** Checks the address, the credentials and the passphrase, which needs no write access. */
   static async open(repository: Repository, options: Options): Promise<Restic> {
-    const restic = new Restic(repository, options);
+    const version = /^restic (\d+)\.(\d+)/.exec(await text(streamRestic(repository, ['version'], options)));
+    const restic = new Restic(repository, options, version?.[1] === '0' ? Number(version[2]) : Infinity);
+    if (restic.minorVersion < OLDEST_MINOR_VERSION)
+      throw new Error(`This machine has ${version?.[0]}, and backups need 0.${OLDEST_MINOR_VERSION} or newer`);
     const reason = (): Error => new Error(`it has not answered within ${OPEN_TIMEOUT_MS / 1_000} seconds`);
     const deadline = { clock: new SystemClock(), timeoutMs: OPEN_TIMEOUT_MS, reason, signals: [options.signal] };
     try {
@@ -82,13 +107,18 @@ export class Restic {
     return restic;
   }
 
+  /** The same repository with other options, without opening it again. */
+  with(options: Pick<Options, 'signal' | 'readsBack'>): Restic {
+    return new Restic(this.repository, { ...this.options, ...options }, this.minorVersion);
+  }
+
   /** Runs a command of restic, and returns its output. */
   run(args: readonly string[], input?: Chunks): Promise<string> {
     return text(streamRestic(this.repository, args, { ...this.options, input }));
   }
 
   /** Stores a file, and returns its size. If the content is incomplete, `chunks` must throw instead of ending. */
-  async store(file: string, chunks: Chunks): Promise<number> {
+  async store(file: string, chunks: Chunks, { isTorn, digest }: StoreOptions = {}): Promise<number> {
     const pair = `pair=${randomUUID()}`;
     const backUp = (name: string, tags: readonly string[], input: Chunks): Promise<string> =>
       this.run(
@@ -103,46 +133,93 @@ export class Restic {
       }
     }
     await backUp(file, [DATA_TAG, pair], counted());
-    await backUp('complete', [MARK_TAG, pair, `bytes=${bytes}`], Readable.from([Buffer.from('complete\n')]));
+    if (this.options.readsBack === true) for await (const _ of this.#dump([`--tag=${pair}`, 'latest'], file, bytes));
+    const facts = [`bytes=${bytes}`, ...(digest ? [`digest=${digest}`] : [])];
+    await backUp('complete', [isTorn?.() === true ? TORN_TAG : MARK_TAG, pair, ...facts], Readable.from([Buffer.from('complete\n')]));
     return bytes;
   }
 
   /** Lists the complete files without taking a lock. */
   async list(): Promise<BackupListing> {
     const { snapshots, unreadable } = await this.#readSnapshots();
-    const backups = pairsIn(snapshots)
+    const pairs = pairsIn(snapshots);
+    const paired = new Set(pairs.flatMap(({ data, mark }) => [data, mark]));
+    const unpaired = snapshots
+      .filter((each) => each.hostname === this.#host && !paired.has(each))
+      .map(({ id, time }) => ({ id, timeMs: Date.parse(time) }));
+    const backups = pairs
       .map(({ data: { id, time, hostname, paths }, mark }) => ({
         id,
         host: hostname,
         file: paths[0]?.split(/[/\\]/).at(-1) ?? '',
         timeMs: Date.parse(time),
         bytes: Number(tagOf(mark, 'bytes')),
+        isTorn: mark.tags.includes(TORN_TAG),
+        digest: tagOf(mark, 'digest'),
+        markId: mark.id,
       }))
       .sort((a, b) => a.timeMs - b.timeMs);
-    return { backups, unreadable };
+    return { backups, unreadable, unpaired };
   }
 
   /** Reads a file without taking a lock. It throws instead of ending unless it has yielded the whole file. */
-  async *read({ id, file, bytes }: StoredBackup): Chunks {
+  read({ id, file, bytes }: StoredBackup): Chunks {
+    return this.#dump([id], file, bytes);
+  }
+
+  /**
+   * Checks that the storage has everything that the snapshots refer to, and reads a subset of the data. It takes no
+   * lock, so another region's retention can cause findings that a second check does not have.
+   * @param subset - such as `3/28`
+   * @returns what restic has found, or `undefined` if the repository is sound
+   */
+  async check(subset: string): Promise<string | undefined> {
+    try {
+      await this.run(['--no-lock', 'check', `--read-data-subset=${subset}`]);
+      return undefined;
+    } catch (error) {
+      if (error instanceof ResticFailure && CORRUPT.test(error.output)) return error.output;
+      throw error;
+    }
+  }
+
+  /**
+   * Removes lost and corrupt data from the index, so that the next backups store it again. It deletes no snapshot.
+   * @param findings - the result of {@link check}
+   */
+  async repair(findings: string): Promise<void> {
+    await this.run(this.minorVersion < 16 ? ['rebuild-index'] : ['repair', 'index']);
+    // Versions that can salvage a corrupt pack print the command for that.
+    const packs = /restic repair packs((?: [\da-f]{64})+)/.exec(findings)?.[1]?.trim().split(' ');
+    if (packs !== undefined) await this.run(['repair', 'packs', ...packs]);
+  }
+
+  /**
+   * Deletes this region's incomplete files, and those that `choose` returns. No `store` of this region may be running.
+   * @param sinceMs - the start of the earliest run that may have left an incomplete file. An older snapshot without its
+   * partner is kept, because the storage may only have failed to list that.
+   */
+  async retain(
+    { backups, unreadable, unpaired = [] }: BackupListing,
+    sinceMs: number,
+    choose: (own: readonly StoredBackup[]) => readonly StoredBackup[],
+  ): Promise<void> {
+    // The partner of an unreadable snapshot would look like an incomplete file.
+    if (unreadable.length > 0) throw new Error(describeUnreadable(unreadable));
+    const expired = choose(backups.filter(({ host }) => host === this.#host));
+    const incomplete = unpaired.filter(({ timeMs }) => timeMs >= sinceMs).map(({ id }) => id);
+    const ids = [...incomplete, ...expired.flatMap(({ id, markId }) => [id, markId])];
+    if (ids.length > 0) await this.run(['forget', '--prune', ...ids]);
+  }
+
+  async *#dump(snapshot: readonly string[], file: string, bytes: number): Chunks {
     let seen = 0;
-    for await (const chunk of streamRestic(this.repository, ['--no-lock', 'dump', id, `/${file}`], this.options)) {
+    const args = ['--no-lock', 'dump', ...snapshot, `/${file}`];
+    for await (const chunk of streamRestic(this.repository, args, this.options)) {
       seen += chunk.length;
       yield chunk;
     }
     if (seen !== bytes) throw new Error(`restic has read ${seen} bytes of the backup, instead of ${bytes}`);
-  }
-
-  /**
-   * Deletes this region's incomplete files, and those that the policy does not keep. No `store` of this region may be
-   * running.
-   * @param policy - flags of `restic forget`, such as `--keep-daily=7`, which apply to each name
-   */
-  async retain(policy: readonly string[]): Promise<void> {
-    // An incomplete file must not take the place of a complete one.
-    await this.#forgetUnpaired();
-    await this.run(['forget', this.#hostFlag, `--tag=${DATA_TAG}`, '--group-by=paths', ...policy]);
-    await this.#forgetUnpaired();
-    await this.run(['prune']);
   }
 
   get #host(): string {
@@ -153,30 +230,19 @@ export class Restic {
     return `--host=${this.#host}`;
   }
 
-  async #forgetUnpaired(): Promise<void> {
-    const { snapshots, unreadable } = await this.#readSnapshots();
-    // The partner of an unreadable snapshot would look like an incomplete file.
-    if (unreadable.length > 0) throw new Error(describeUnreadable(unreadable));
-    const all = snapshots.filter(({ hostname }) => hostname === this.#host);
-    const paired = new Set(pairsIn(all).flatMap(({ data, mark }) => [data, mark]));
-    const ids = all.filter((each) => !paired.has(each)).map(({ id }) => id);
-    if (ids.length > 0) await this.run(['forget', ...ids]);
-  }
-
   /**
    * `restic snapshots` succeeds without those that it cannot read, so its output is compared with the names in the
    * storage.
    */
   async #readSnapshots(): Promise<{ readonly snapshots: readonly Snapshot[]; readonly unreadable: readonly string[] }> {
-    const stored = await this.#listSnapshotIds();
-    const json = await this.run(['--no-lock', 'snapshots', '--json']);
+    const [stored, json] = await Promise.all([this.#listSnapshotIds(), this.run(['--no-lock', 'snapshots', '--json'])]);
     const all = decodeJson(v.nullable(v.array(SNAPSHOT)), json, { subject: "restic's list of snapshots" }) ?? [];
     const read = new Set(all.map(({ id }) => id));
     const missing = [...stored].filter((id) => !read.has(id));
     // Another region may have deleted them meanwhile.
     const remaining = missing.length > 0 ? await this.#listSnapshotIds() : stored;
     return {
-      snapshots: all.filter(({ tags }) => tags.includes(DATA_TAG) || tags.includes(MARK_TAG)),
+      snapshots: all.filter(({ tags }) => tags.includes(DATA_TAG) || isMark(tags)),
       unreadable: missing.filter((id) => remaining.has(id)),
     };
   }
@@ -190,13 +256,15 @@ export function describeUnreadable([first, ...others]: readonly string[]): strin
   return `restic cannot read the snapshot ${first}${others.length > 0 ? `, and ${others.length} more` : ''}`;
 }
 
+const isMark = (tags: readonly string[]): boolean => tags.includes(MARK_TAG) || tags.includes(TORN_TAG);
+
 const tagOf = ({ tags }: Snapshot, name: string): string | undefined =>
   tags.find((tag) => tag.startsWith(`${name}=`))?.slice(name.length + 1);
 
 function pairsIn(all: readonly Snapshot[]): readonly { readonly data: Snapshot; readonly mark: Snapshot }[] {
-  const marks = new Map(all.filter(({ tags }) => tags.includes(MARK_TAG)).map((mark) => [tagOf(mark, 'pair'), mark]));
+  const marks = new Map(all.filter(({ tags }) => isMark(tags)).map((mark) => [tagOf(mark, 'pair'), mark]));
   return all.flatMap((data) => {
     const mark = marks.get(tagOf(data, 'pair'));
-    return mark !== undefined && data.tags.includes(DATA_TAG) ? [{ data, mark }] : [];
+    return mark !== undefined && data.tags.includes(DATA_TAG) && !data.tags.includes(REPAIRED_TAG) ? [{ data, mark }] : [];
   });
 }

@@ -40,7 +40,7 @@ export const APPS_API = defineResource({
       ...COMMON,
       path: '/v1/steppe/app/:name',
       methods: ['PUT', 'POST'],
-      summary: 'Record the volumes or the initial values of an app.',
+      summary: 'Record the volumes or the initial values of an app, or forget its succeeded steps.',
       body: UPDATE_BODY,
       describes: { query: { ...NAMESPACE, ...CAS }, reply: APP },
       parameters: (query) => ({ cas: casParameter(query) }),

@@ -39,7 +39,13 @@ export const UPDATE_BODY = decodedBody(
       volumes.every(({ name }) => name !== ''),
       'each of Volumes needs a Name',
     );
-    return { ...(has('initialvalues') && { initialValues }), ...(has('volumes') && { volumes }) };
+    const steps = fieldsByLowerCaseName(json)?.get('succeededsteps') ?? [];
+    check(Array.isArray(steps) && steps.length === 0, 'SucceededSteps can only be emptied');
+    return {
+      ...(has('initialvalues') && { initialValues }),
+      ...(has('volumes') && { volumes }),
+      ...(has('succeededsteps') && { succeededSteps: [] }),
+    };
   },
   { limits: { maxBytes: MAX_RECORDED_BYTES } },
 );

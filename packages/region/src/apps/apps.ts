@@ -45,7 +45,7 @@ export class Apps {
   /** Creates the record if there is none. @throws APP_REQUEST_INVALID, APP_CONFLICT */
   async update(
     key: JobKey,
-    changes: Partial<Pick<AppRecord, 'initialValues' | 'volumes'>>,
+    changes: Partial<Pick<AppRecord, 'initialValues' | 'volumes' | 'succeededSteps'>>,
     cas?: number,
   ): Promise<void> {
     await this.#deps.state.transact((tx) => {

@@ -13,7 +13,6 @@ import { requireDomains } from '../domains/domain-admission.js';
 import { regionError } from '../errors.js';
 import { putJobVersion } from '../scheduling/job-rows.js';
 import { requireUploads } from '../uploads/upload-rows.js';
-import { requireRestoredVolumes } from '../volumes/half-restored-volumes.js';
 import { NAMESPACE_RULE } from './admission/namespace-rule.js';
 import { hasNodePool } from './node-pools.js';
 
@@ -57,7 +56,6 @@ export function checkJobWrite(reader: StateReader, job: Job, author: JobAuthor):
   requireUploads(reader, job);
   if (author === SERVER_AUTHOR) return;
   requireDomains(reader, job);
-  requireRestoredVolumes(reader, job);
 }
 
 /** @throws JOB_REGISTRATION_REJECTED */

@@ -1,4 +1,4 @@
-import { parseAppVolume, type DynamicVolume } from '@steppe/domain/internal';
+import { ORIGIN_PARAMETER, parseAppVolume, type DynamicVolume } from '@steppe/domain/internal';
 import { isAppService } from '@steppe/domain/apps/internal';
 import { JOBS, type StateReader } from '@steppe/state';
 import { APPS, HOST_VOLUMES, jobKey, NAMESPACES } from '@steppe/state/internal';
@@ -9,7 +9,7 @@ import { jobOfRow } from '../scheduling/job-rows.js';
 /** Jobs find volumes by name, so an app would start on a new one in place of its own. @returns why it must not be added */
 export function appVolumeProblem(
   reader: StateReader,
-  { name, namespace, pluginId }: DynamicVolume,
+  { name, namespace, pluginId, parameters }: DynamicVolume,
   isNodeUp: (id: string) => boolean,
 ): string | undefined {
   const owner = parseAppVolume(name);
@@ -30,6 +30,8 @@ export function appVolumeProblem(
   const job = row && jobOfRow(reader, row);
   const requests = isAppService(job) ? job?.taskGroups.flatMap(({ volumes }) => Object.values(volumes)) : [];
   if (recorded === undefined && requests?.some(({ source }) => isSame(source)) !== true) return undefined;
+  // The node holds a successor until it has been filled.
+  if (pluginId !== '' && Object.hasOwn(parameters, ORIGIN_PARAMETER)) return undefined;
   // A registered directory is how an operator offers data that was rescued from a lost node.
   const isRegistered = pluginId === '';
   if (twins.some(({ nodeId }) => !isRegistered || isNodeUp(nodeId)))

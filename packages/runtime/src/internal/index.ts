@@ -80,3 +80,16 @@ export { BackgroundWork } from '../lifecycle/background-work.js';
 export type { WorkKind } from '../lifecycle/background-work.js';
 export { CallStack } from '../lifecycle/call-stack.js';
 export type { StackCall } from '../lifecycle/call-stack.js';
+export { displayPath } from '../tar/archive-entry.js';
+export type {
+  ArchiveEntry,
+  BytePath,
+  EntryAttributes,
+  FileEntry,
+  LinkEntry,
+  Piece,
+  TarAttributes,
+  TarEntry,
+} from '../tar/archive-entry.js';
+export { readTarEntries } from '../tar/tar-entries.js';
+export { encodeTarHeader, TAR_END, tarPadding } from '../tar/encode-tar.js';

@@ -54,6 +54,10 @@ export const INIT_FLAGS = {
     kind: 'bool',
     usage: "with -restore, move aside the files of this machine's server, unless it has a leader",
   },
+  'all-lost': {
+    kind: 'bool',
+    usage: 'with -restore and -client: all machines of the backup are lost, so remove them, and restore their volumes and the ingress here',
+  },
   'keys-from': {
     kind: 'string',
     value: 'directory',

@@ -15,7 +15,7 @@ import { layoutOf, type Layout } from '../plan/layout.js';
 import type { Backup } from '../restore/backup.js';
 import { prepareRestore } from '../restore/prepare-restore.js';
 import { restoreBackup } from '../restore/restore-backup.js';
-import { returnAdvice, type RecoveryAdvisor } from '../restore/return-advice.js';
+import { returnAdvice } from '../restore/return-advice.js';
 import { repeatLostBootstrap } from '../steps/acl-bootstrap.js';
 import { foundRegion } from '../steps/found-region.js';
 import { ownApi, type Installation } from '../steps/installation.js';
@@ -28,20 +28,20 @@ const JOIN_TOKEN_TTL = { server: '1h', client: '24h' };
 /**
  * Implements `steppe init`.
  * @param backup - the content of `-restore`
+ * @returns the connection to the running server, unless a workstation has started this command, and goes on from there
  * @throws SETUP_REFUSED, SETUP_FAILED
  */
 export async function initCluster(
   given: InitFlags,
   host: SetupHost,
   backup?: Backup,
-  advise?: RecoveryAdvisor,
-): Promise<void> {
+): Promise<Readonly<Record<'address' | 'ca' | 'tlsServerName' | 'token', string>> | undefined> {
   // A client on this machine may have another CA than the backup, so it must join again.
   const hasClient = backup !== undefined && isPresent(layoutOf('client', given.dir, host).record);
   const flags = { ...given, client: given.client ?? hasClient };
   const layout = layoutOf('server', flags.dir, host);
   refuseIfAny(checkDirectoryTrust(layout.configDir, host));
-  await withLock(layout.configDir, host.clock, async () => {
+  return withLock(layout.configDir, host.clock, async () => {
     const hasMoved = await prepareRestore({ layout, flags, backup }, host);
     const installation = await foundRegion(layout, flags, host, backup).catch((error: unknown) => {
       // After files were moved, a refusal becomes a failure, because a refusal claims that nothing has been changed.
@@ -57,11 +57,11 @@ export async function initCluster(
     const pending = readIfPresent(layout.pendingToken);
     if (flags['no-start'] === true) {
       if (flags.client) host.warn('The client agent is set up only when the server runs: pass -client then too.');
-      if (pending === undefined) return;
+      if (pending === undefined) return undefined;
       host.print(
         `Repeat this command when the agent runs: it then ${backup ? 'restores the state' : 'bootstraps ACLs'}.`,
       );
-      return;
+      return undefined;
     }
     const token = (pending ?? readIfPresent(layout.token) ?? '').trim();
     const administration = { api: ownApi(installation), token, clock: host.clock };
@@ -72,12 +72,12 @@ export async function initCluster(
       if (token === '') throw failure(`-client needs a management token in ${layout.token}.`);
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
-    const situation = { serverName: installation.settings.name, isRemote: isRemote(host), advise };
-    const advice = backup && pending !== undefined ? `${await returnAdvice(administration, situation)}\n` : '';
+    const situation = { serverName: installation.settings.name, isRemote: isRemote(host) };
+    const advice = backup && pending !== undefined && !flags['all-lost'] ? `${await returnAdvice(administration, situation)}\n` : '';
     if (isRemote(host)) {
       if (pending !== undefined) finishFounding(layout);
       if (advice !== '') host.print(advice);
-      return;
+      return undefined;
     }
     if (pending === undefined) {
       const roles = installation.settings.isSingle ? '-role=client`' : '-role=server` or `-role=client`';
@@ -89,6 +89,8 @@ export async function initCluster(
       host.print(`${commands}\n${advice}${backupAdvice(installation)}`);
     }
     host.print(isSaved ? '\nTry: steppe status' : connectionVariables(installation));
+    const { api } = administration;
+    return { address: `https://${formatEndpoint(api)}`, ca: api.trust.ca, tlsServerName: api.trust.name, token };
   });
 }
 

@@ -14,7 +14,7 @@ const ATTEMPTS = 5;
  * looks for others, so that the claim of a killed one can be removed without a race.
  * @throws SETUP_REFUSED
  */
-export async function withLock(directory: string, clock: Clock, action: () => Promise<void>): Promise<void> {
+export async function withLock<T>(directory: string, clock: Clock, action: () => Promise<T>): Promise<T> {
   // The action's checks report this, along with all other problems.
   if (!isWritable(directory)) return action();
   const created = findMissingDirectories(directory);

@@ -70,7 +70,7 @@ function checkPlainInit(layout: Layout, flags: InitFlags): readonly Problem[] {
     return [
       { cause: 'The restore of a backup is unfinished.', remedy: 'Repeat `steppe init -restore` with that backup.' },
     ];
-  return (['replace', 'passphrase-file', 'repository'] as const)
+  return (['replace', 'passphrase-file', 'repository', 'all-lost'] as const)
     .filter((flag) => flags[flag] !== undefined)
     .map((flag) => ({ cause: `-${flag} is only for a restore.`, remedy: 'Name a backup with -restore.' }));
 }

@@ -6,8 +6,8 @@ test('a lost client is removed by its name, unless that is ambiguous or unsafe i
     ID: `id${at}`,
     Name,
   }));
-  expect(clientSteps(clients, true, { serverName: 'server', isRemote: false }).match(/steppe .*/g)).toEqual([
+  expect(clientSteps(clients, true, { serverName: 'server' }).match(/steppe .*/g)).toEqual([
     'steppe machine remove birch',
-    ...[1, 2, 3, 4, 5].map((at) => `steppe node evict id${at}`),
+    ...[1, 2, 3, 4, 5].map((at) => `steppe machine remove id${at}`),
   ]);
 });

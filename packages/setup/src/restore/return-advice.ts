@@ -12,20 +12,16 @@ type Client = v.InferOutput<typeof NODES>[number];
 const GENERAL = `the region's other machines to bring them back.
 Stop old servers first, if any still run. Changes since the backup are lost, so repeat evictions and deletions of tokens.`;
 
-/** Describes how to bring back what was on the nodes with these IDs. */
-export type RecoveryAdvisor = (administration: Administration, nodeIds: readonly string[]) => Promise<string>;
-
 interface RestoreContext {
   readonly serverName: string;
   /** Whether the restore runs on behalf of `steppe machine add`. */
   readonly isRemote: boolean;
-  readonly advise?: RecoveryAdvisor | undefined;
 }
 
 /** Describes what the operator must do after a restore. The text is printed after the commands that add machines. */
 export async function returnAdvice(
   administration: Administration,
-  { serverName, isRemote, advise }: RestoreContext,
+  { serverName, isRemote }: RestoreContext,
 ): Promise<string> {
   const { api, token } = administration;
   const query = new URLSearchParams({ filter: 'Status != "down"', per_page: `${MAX_NODES}` });
@@ -36,9 +32,7 @@ export async function returnAdvice(
   const isComplete = nodes !== undefined && reply?.headers?.['x-nomad-nexttoken'] === undefined;
   const general = `\n${isRemote ? 'Run `steppe machine add` for' : 'Run the same commands on'} ${GENERAL}`;
   if (isComplete && absent.length === 0) return general;
-  const ids = absent.map(({ ID }) => ID);
-  const recovery = (await advise?.(administration, ids).catch(() => '')) ?? '';
-  return `${general}\n${clientSteps(absent, isComplete, { serverName, isRemote })}\n${recovery}`.trimEnd();
+  return `${general}\n${clientSteps(absent, isComplete, { serverName })}`;
 }
 
 /**
@@ -48,7 +42,7 @@ export async function returnAdvice(
 export function clientSteps(
   absent: readonly Client[],
   isComplete: boolean,
-  { serverName, isRemote }: RestoreContext,
+  { serverName }: Pick<RestoreContext, 'serverName'>,
 ): string {
   const names = absent.map(({ Name }) => printable(Name));
   // A command uses the ID if the name is ambiguous or looks like a flag, which is possible because nodes name
@@ -56,16 +50,15 @@ export function clientSteps(
   const removals = absent.map(({ ID }, at) => {
     const name = names[at] ?? '';
     // The new machine often has the name of the one that it replaces, so the old one is removed by its ID.
-    if (name === serverName && isRemote) return `steppe machine remove ${shellWord(printable(ID))}`;
     const isUnambiguous =
       isComplete && name !== serverName && /^\w[\w.-]*$/.test(name) && names.indexOf(name) === names.lastIndexOf(name);
-    return isUnambiguous ? `steppe machine remove ${name}` : `steppe node evict ${shellWord(printable(ID))}`;
+    return `steppe machine remove ${isUnambiguous ? name : shellWord(printable(ID))}`;
   });
-  const others = isComplete ? [] : ['steppe node evict ID, for others that `steppe node status` lists'];
+  const others = isComplete ? [] : ['steppe machine remove ID, for others that `steppe node status` lists'];
   return `
 ${names.length > 0 ? `These clients have not connected yet: ${names.join(', ')}.` : 'Some clients may not have connected yet.'}
 For 5 minutes (failover_heartbeat_ttl) they count as ready, and requests for their instances may hang. Then their tasks are replaced.
   - If a machine still exists, let it join again. It keeps its volumes, and its tasks if it is back in time.
-  - If it is lost for good, remove it, so that its tasks are replaced at once. It cannot return with its volumes then:
+  - If it is lost for good, remove it, which replaces its tasks, and restores its volumes from their scheduled backups:
 ${[...removals, ...others].map((command) => `      ${command}`).join('\n')}`;
 }

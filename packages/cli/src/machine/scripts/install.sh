@@ -145,6 +145,17 @@ run_steppe() {
   printf '%s\n' "$input" | "$program" "$@" 9>&-
 }
 
+# PATH SIZE DIGEST. Reads exactly SIZE bytes of a program.
+put_program() {
+  program=$(mktemp "$PROGRAMS/staged.XXXXXX")
+  trap 'rm -f "$program"' EXIT
+  head -c "$2" >"$program"
+  echo "$3  $program" | sha256sum -c --quiet
+  install -D -m 755 "$program" "$1.new"
+  sync "$1.new"
+  mv "$1.new" "$1"
+}
+
 # SIZE VERSION PASSPHRASE ARGUMENT... Reads exactly SIZE bytes of a backup, which is encrypted.
 run_restore() {
   backup=$(mktemp "$PROGRAMS/staged.XXXXXX")

@@ -1,19 +1,4 @@
-import {
-  closeSync,
-  constants,
-  fchmodSync,
-  fchownSync,
-  ftruncateSync,
-  futimesSync,
-  lchownSync,
-  linkSync,
-  lutimesSync,
-  openSync,
-  symlinkSync,
-  utimesSync,
-  writev,
-  writevSync,
-} from 'node:fs';
+import { closeSync, constants, ftruncateSync, linkSync, openSync, writev, writevSync } from 'node:fs';
 import { promisify } from 'node:util';
 import { errorMessage } from '@steppe/values';
 import { clientError } from '../../errors.js';
@@ -30,12 +15,12 @@ import {
   type ArchiveRecord,
   type RecordReader,
 } from './archive-format.js';
+import { createSymlink, finishDirectory, finishFile, SETUID_AND_SETGID } from './attributes.js';
 import type { SpaceGuard } from './space-guard.js';
 
 const writeAt = promisify(writev);
 
 const { O_CREAT, O_EXCL, O_WRONLY } = constants;
-const SETUID_AND_SETGID = 0o6000;
 const OWNER_ALL = 0o700;
 /** Smaller writes skip the thread pool, which would take longer than the write. */
 const SYNC_WRITE_BYTES = 64 * 1024;
@@ -147,29 +132,23 @@ class Unpacker {
     this.#open.push({ directory: parent.directory(entry.name), entry });
   }
 
-  /** A directory gets its attributes last, because new entries change its time and need its permissions. */
   #leave(): void {
     const level = this.#open.at(-1);
     if (level === undefined) throw invalidArchive('it escapes its root directory');
     const { directory, entry } = level;
-    chownIfPermitted(() => directory.chown(entry));
-    directory.chmod(entry.mode);
-    utimesSync(directory.pinnedPath, timeOf(entry), timeOf(entry));
+    finishDirectory(directory, entry);
     this.#open.pop();
     directory.close();
   }
 
   async #writeFile(path: Buffer, entry: ArchiveEntry): Promise<void> {
-    const { size, mode, uid, gid, linkId } = entry;
+    const { size, mode, linkId } = entry;
     const descriptor = openSync(path, O_WRONLY | O_CREAT | O_EXCL, 0o600);
     try {
       if (linkId !== 0) linkSync(path, this.#options.links.pathOf(`${linkId}`));
       if ((await this.#writeContent(descriptor, size)) < size) ftruncateSync(descriptor, size);
-      chownIfPermitted(() => fchownSync(descriptor, uid, gid));
-      // The sender chooses the content and the owner, so these bits would let it run code as any user.
       if ((mode & SETUID_AND_SETGID) !== 0) this.#summary.demoted += 1;
-      fchmodSync(descriptor, mode & ~SETUID_AND_SETGID);
-      futimesSync(descriptor, timeOf(entry), timeOf(entry));
+      finishFile(descriptor, entry);
     } finally {
       closeSync(descriptor);
     }
@@ -205,24 +184,3 @@ async function writeAll(descriptor: number, { parts, length }: ArchiveRecord, po
     if (written < length) rest = [Buffer.concat(parts).subarray(written)];
   }
 }
-
-function createSymlink(path: Buffer, entry: ArchiveEntry): void {
-  symlinkSync(entry.target, path);
-  chownIfPermitted(() => lchownSync(path, entry.uid, entry.gid));
-  lutimesSync(path, timeOf(entry), timeOf(entry));
-}
-
-/** Files stay the agent's if it is not root, or if its user namespace lacks the id. */
-function chownIfPermitted(chown: () => void): void {
-  try {
-    chown();
-  } catch (error) {
-    if (!hasCode(error, 'EPERM', 'EINVAL')) throw error;
-  }
-}
-
-/**
- * Seconds as a string, because Node.js replaces a negative number with the current time. It truncates to microseconds,
- * so half a microsecond is added against rounding errors.
- */
-const timeOf = ({ mtimeMs }: ArchiveEntry): string => `${(Math.round(mtimeMs * 1e3) + (mtimeMs < 0 ? 0 : 0.5)) / 1e6}`;

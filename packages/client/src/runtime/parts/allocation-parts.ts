@@ -124,7 +124,7 @@ export function createAllocations(parts: AllocationParts): Allocations {
         users: denylist('user', lists),
         drivers: listOption(lists, 'user.checked_drivers'),
       }),
-      lacksVolume: (path) => localNode.hostVolumes.lacks(path),
+      findVolumeProblem: (path) => localNode.hostVolumes.findProblem(path),
       parentCgroup: parentCgroup(options.cgroupParent),
       read: readText,
       boot: currentBoot(clock),

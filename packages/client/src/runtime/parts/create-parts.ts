@@ -25,6 +25,7 @@ import type { ServerList } from '../../servers/server-list.js';
 import type { VolumeLink } from '../../servers/volume-link.js';
 import { HostVolumeManager } from '../../volumes/host-volume-manager.js';
 import { MkdirPlugin } from '../../volumes/mkdir-plugin.js';
+import { VolumeHolds } from '../../volumes/transfer/volume-holds.js';
 import { LocalNode } from '../local-node.js';
 import { NodeSession } from '../node-session.js';
 import { NodeStorage } from '../node-storage.js';
@@ -71,6 +72,7 @@ export interface RuntimeParts {
   readonly servers: ServerList;
   readonly region: RegionGuard;
   readonly localNode: LocalNode;
+  readonly holds: VolumeHolds;
   readonly hostMeter: HostMeter;
   readonly allocations: Allocations;
   readonly collector: GarbageCollector;
@@ -100,7 +102,11 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
   const machine = machineId(storage.statePath(''), clock);
   const region = createRegionGuard(storage, machine, logger);
   const { servers, caller, discovery, rebalancer } = createServerParts(options, { ...deps, storage });
-  const shared = { ...deps, allocLink, hooks, identity, storage, region, caller };
+  const refresh = (): void => {
+    if (localNode.registration !== undefined) session.refresh();
+  };
+  const holds = new VolumeHolds({ logger, onChange: refresh });
+  const shared = { ...deps, allocLink, hooks, identity, storage, region, caller, holds };
 
   const enabledDrivers = selectDrivers(options, drivers);
   const timeoutMs = options.fingerprintTimeoutMs ?? DEFAULT_FINGERPRINT_TIMEOUT_MS;
@@ -155,9 +161,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     claim: (query, signal) => caller.call((server) => csiLink.claim(server, identity, query, signal), { signal }),
     allocationPhase: (id) => allocations.phaseOf(id),
     abilities: (task) => taskAbilities(enabledDrivers.get(task.driver), task),
-    onPluginsChanged: () => {
-      if (localNode.registration !== undefined) session.refresh();
-    },
+    onPluginsChanged: refresh,
   };
   return {
     options,
@@ -166,6 +170,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
     servers,
     region,
     localNode,
+    holds,
     hostMeter,
     allocations,
     collector,

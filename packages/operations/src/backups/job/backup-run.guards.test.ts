@@ -12,9 +12,10 @@ import type { RunDeps } from './run-deps.js';
 // This copy of the run takes the results of its steps from the scene.
 const STEPS = {
   './back-up-region.js': { backUpRegion: ({ scene }: SceneDeps) => scene.backUpRegion() },
-  './prepare-apps.js': { prepareApps: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf) },
-  './back-up-apps.js': {
-    backUpApps: async (_: unknown, { scene, record }: SceneDeps) => {
+  './prepare-targets.js': { prepareTargets: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf) },
+  '../traefik-copy.js': { saveTraefik: async () => undefined },
+  './back-up-targets.js': {
+    backUpTargets: async (_: unknown, { scene, record }: SceneDeps) => {
       for (const [name, result] of Object.entries(scene.apps)) await record(appOf(name), result);
     },
   },
@@ -30,6 +31,8 @@ interface Scene {
   /** An earlier run stays active for this many polls. */
   readonly earlierPolls?: number;
   readonly locks?: readonly object[];
+  /** What each check of the repository finds. */
+  readonly findings?: string[];
 }
 
 interface SceneDeps {
@@ -39,7 +42,9 @@ interface SceneDeps {
 
 type Job = { readonly ID?: string; readonly Meta?: Record<string, string> };
 
-const appOf = (app: string): object => ({ namespace: 'default', app });
+const appOf = (app: string): object => ({ app, label: `default/${app}`, record: { namespace: 'default', app } });
+const DAY_MS = 86_400_000;
+const STORED = Array.from({ length: 12 }, (_, day) => ({ file: 'a', timeMs: day * DAY_MS }));
 const COMPLETE = { createdMs: 1_000, missingUploads: [] };
 const NOT_FOUND = new UnexpectedResponse({ status: 404, header: () => null }, 'job not found');
 
@@ -47,7 +52,7 @@ async function runBackup(changes: Partial<Scene> = {}) {
   const scene: Scene = { backUpRegion: async () => COMPLETE, apps: {}, ...changes };
   const events: string[] = [];
   const jobs = new Map<string, Job>([['shop', {}]]);
-  const settings = { ...DEFAULT_SETTINGS, keepDaily: 9, nodeId: 'node' };
+  const settings = { ...DEFAULT_SETTINGS, keepDaily: 9, keepWeekly: 0, keepMonthly: 0, nodeId: 'node' };
   if (scene.isDisabled !== true) jobs.set(BACKUPS_JOB.id, backupsJob(settings, { source: '', module: '' }) as Job);
   let polls = scene.earlierPolls ?? 0;
   const listJobs = (): readonly object[] => {
@@ -69,9 +74,12 @@ async function runBackup(changes: Partial<Scene> = {}) {
   const restic = {
     run: async ([, verb]: readonly string[]) =>
       verb === 'list' ? [...locks.keys()].join('\n') : JSON.stringify(locks[0]),
-    retain: async (policy: readonly string[]) => {
+    list: async () => ({ backups: STORED }),
+    check: async () => scene.findings?.shift(),
+    repair: async () => void events.push('repair'),
+    retain: async (_: object, __: number, choose: (all: object[]) => object[]) => {
       if (scene.failing === 'retain') throw new Error('no room');
-      events.push(`retain ${policy[1]}`);
+      events.push(`keep ${STORED.length - choose(STORED).length}`);
     },
   };
   const recordOf = (name: string) => backupRecordOf(jobs.get(backupRecordId(name)));
@@ -79,12 +87,15 @@ async function runBackup(changes: Partial<Scene> = {}) {
   const isSuccess = await new BackupRun({
     scene,
     local: () => client,
-    open: async () => {
+    connect: async () => () => client,
+    open: async (_: AbortSignal, readsBack: boolean) => {
+      if (readsBack && !events.includes('read back')) events.push('read back');
       started ??= recordOf(REGION_RECORD);
       return scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic;
     },
     jobId: 'this',
     log: () => undefined,
+    warn: () => undefined,
     signal: new AbortController().signal,
   } as unknown as RunDeps).run();
   return { isSuccess, events, started, region: recordOf(REGION_RECORD), recordOf };
@@ -101,8 +112,8 @@ afterEach(() => void jest.restoreAllMocks());
 test('a complete run applies the retention of the settings, and clears the earlier failure', async () => {
   const previous = { dueMs: 1, failure: 'old', lockedSinceMs: 1, lockedBy: 'old' };
   const { isSuccess, events, region, recordOf } = await runBackup({ previous, apps: { shop: { goodMs: 2_000 } } });
-  expect([isSuccess, events]).toEqual([true, ['retain --keep-daily=9']]);
-  expect(region).toEqual({ goodMs: 1_000, dueMs: expect.any(Number), isShared: false });
+  expect([isSuccess, events]).toEqual([true, ['keep 9']]);
+  expect(region).toEqual({ goodMs: 1_000, dueMs: expect.any(Number), isShared: false, checkedPart: 1, checkedMs: expect.any(Number) });
   expect(recordOf('shop')).toEqual({ goodMs: 2_000, dueMs: region?.dueMs });
 });
 
@@ -127,7 +138,7 @@ test('the lock that an interrupted run has left does not prevent retention', asy
     uid: process.getuid?.(),
   };
   const run = await runBackup({ previous: { lockedSinceMs: 7, lockedBy: 'old' }, locks: [lock] });
-  expect([run.isSuccess, run.events]).toEqual([true, ['retain --keep-daily=9']]);
+  expect([run.isSuccess, run.events]).toEqual([true, ['keep 9']]);
 });
 
 test('an app gets the failure of the repository into its record', async () => {
@@ -136,7 +147,7 @@ test('an app gets the failure of the repository into its record', async () => {
 });
 
 test('a run waits for an earlier one, whose unfinished snapshots its retention would delete', async () => {
-  expect((await runBackup({ earlierPolls: 2 })).events).toEqual(['wait', 'wait', 'retain --keep-daily=9']);
+  expect((await runBackup({ earlierPolls: 2 })).events).toEqual(['wait', 'wait', 'keep 9']);
 });
 
 test('nothing is deleted once backups have been turned off', async () => {
@@ -175,4 +186,16 @@ test.each([
 ])('a run that starts a minute after the due time %s', async (_, earlier, failure) => {
   const { started } = await runBackup({ previous: { dueMs: Date.now() - 60_000, ...earlier } });
   expect(started?.failure).toBe(failure);
+});
+
+test('after lost data, new backups are read back, and retention goes on only if the repair has worked', async () => {
+  const repaired = await runBackup({ findings: ['lost'] });
+  expect(repaired).toMatchObject({ isSuccess: true, events: ['repair', 'read back', 'keep 9'] });
+  const previous = { checkedPart: 4, checkedMs: Date.now() };
+  const apps = { shop: { failure: 'no bucket', isShared: true } };
+  expect(await runBackup({ findings: ['lost', 'still lost'], previous, apps })).toMatchObject({
+    isSuccess: false,
+    events: ['repair', 'read back'],
+    region: { ...previous, failureKind: 'corrupt' },
+  });
 });

@@ -1,6 +1,7 @@
 import { createClient } from '@steppe/api/node';
 import type { Environment } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { TRIAL_JOB } from '../backups-job.js';
 import { Restic } from '../restic.js';
@@ -30,7 +31,10 @@ export async function runBackupsTask({ job, environment, log, warn, signal }: Ba
   const { RegionID: host } = await local('').get('/v1/join/status/{id}', { id: 'none' });
   const options = { environment, host };
   if (job !== TRIAL_JOB) {
-    const open = (limit: AbortSignal): Promise<Restic> => Restic.open(repository, { ...options, signal: limit });
+    // Each process of restic derives the key again, which takes half a second, so the repository is opened only once.
+    let opened: Restic | undefined;
+    const open = async (limit: AbortSignal, readsBack = false): Promise<Restic> =>
+      (opened ??= await Restic.open(repository, { ...options, signal: limit })).with({ signal: limit, readsBack });
     const file = join(directory, 'region.backup');
     return new BackupRun({
       local,
@@ -47,9 +51,13 @@ export async function runBackupsTask({ job, environment, log, warn, signal }: Ba
   await (await connect())('').post('/v1/operator/backup/keys');
   const restic = await Restic.open(repository, { ...options, signal, creates: true });
   // Taking a lock and releasing it shows that the credentials may write and delete.
+  const startMs = Date.now();
   await restic.run(['cat', 'config']).catch(async (cause: unknown) => {
     if (!(await listLocks(restic)).some(({ exclusive }) => exclusive))
       throw new Error(`The credentials cannot write to the repository: ${errorMessage(cause)}`, { cause });
   });
+  // Since 0.17, restic succeeds even if it cannot delete its lock.
+  if ((await listLocks(restic)).some((lock) => lock.hostname === hostname() && Date.parse(lock.time) >= startMs && !lock.exclusive && lock.uid === process.getuid?.()))
+    throw new Error('The credentials cannot delete from the repository, which restic needs for its locks');
   return true;
 }

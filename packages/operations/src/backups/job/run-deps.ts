@@ -8,8 +8,11 @@ export interface RunDeps {
   readonly local: Connect;
   /** Finds a server, and connects to it directly. */
   readonly connect: () => Promise<Connect>;
-  /** Opens the repository. The signal ends all commands of the returned object. */
-  readonly open: (signal: AbortSignal) => Promise<Pick<Restic, 'store' | 'retain' | 'run'>>;
+  /**
+   * Opens the repository. The signal ends all commands of the returned object.
+   * @param readsBack - makes it read each stored file back
+   */
+  readonly open: (signal: AbortSignal, readsBack?: boolean) => Promise<Pick<Restic, 'store' | 'retain' | 'run' | 'list' | 'check' | 'repair'>>;
   readonly passphrase: string;
   /** The ID of the child job that this run belongs to. */
   readonly jobId: string;

@@ -13,6 +13,11 @@ const RUN_REMEDY =
 const APP_REMEDY =
   'Remove the cause, and run `steppe backups run`. If it is the "backup" command, `steppe app volume save -namespace=NAMESPACE -name=APP VOLUME FILE` shows its output.';
 
+const VOLUME_REMEDY =
+  'Remove the cause, and run `steppe backups run`. To go without its backups, pass -exclude to `steppe backups enable`.';
+const CORRUPTION_REMEDY =
+  'New backups are read back, and are good. Find out why the storage loses data. Then run `restic repair snapshots --forget` with restic 0.16 or newer, which gives up the affected backups, or name a new repository with `steppe backups enable`.';
+
 const ageOf = (record: OwnedRecord | undefined, nowMs: number): string =>
   record?.goodMs === undefined ? 'none' : `${formatSpan(nowMs - record.goodMs)} old`;
 
@@ -24,25 +29,31 @@ const causesOf = (problem: BackupProblem): Pick<Finding, 'kind' | 'cause' | 'cau
 
 function findingsOf(records: BackupRecords, nowMs: number): readonly Finding[] {
   const runProblem = judgeRegion(records, nowMs);
-  const appFindings = records.apps.flatMap((record): Finding[] => {
+  const appFindings = [...records.apps, ...records.volumes].flatMap((record): Finding[] => {
     const problem = judgeBackup(record, nowMs);
     // A failure of the whole run is reported once, and not for every app.
     if (problem === undefined || (problem.isShared && runProblem !== undefined)) return [];
-    const subject = namespacedSubject('app', record.namespace, record.app);
+    const { volume } = record;
+    const subject = volume
+      ? namespacedSubject('volume', volume.namespace || `the node ${volume.nodeId.slice(0, 8)}`, volume.name)
+      : namespacedSubject('app', record.namespace, record.app);
     const values = { NAMESPACE: shellWord(record.namespace), APP: shellWord(record.app) };
     return [
       {
         severity: 'warning',
         subject,
         ...causesOf(problem),
-        remedy: problem.isShared ? RUN_REMEDY : APP_REMEDY,
+        remedy: problem.isShared ? RUN_REMEDY : volume ? VOLUME_REMEDY : APP_REMEDY,
         values,
       },
     ];
   });
-  return runProblem === undefined
-    ? appFindings
-    : [{ severity: 'warning', subject: BACKUPS, ...causesOf(runProblem), remedy: RUN_REMEDY }, ...appFindings];
+  if (runProblem === undefined) return appFindings;
+  const verdict: Pick<Finding, 'severity' | 'remedy'> =
+    runProblem.kind === 'corrupt'
+      ? { severity: 'critical', remedy: CORRUPTION_REMEDY }
+      : { severity: 'warning', remedy: RUN_REMEDY };
+  return [{ ...verdict, subject: BACKUPS, ...causesOf(runProblem) }, ...appFindings];
 }
 
 const areEnabled = ({ region, apps }: BackupRecords): boolean =>

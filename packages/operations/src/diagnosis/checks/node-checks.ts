@@ -32,6 +32,8 @@ const RESOURCES = {
 };
 const DISKS = {
   copied: 'Turn the copy off, or run `steppe-worker join -new-machine ADDRESS TOKEN` on it.',
+  'held-volume':
+    'If the command has ended, repeat it. To let a job continue with the files that its volumes have, run `steppe backups restore -cancel JOB`.',
   kept: "The log of its agent names the directories. Copy what you need, and remove them with `steppe operator api -X PUT '/v1/client/gc?node_id='NODE_ID`.",
   'missing-volume':
     'The log of its agent names the paths. Mount their disk or restore them from a backup, or, to continue without the data, create empty directories, or any file in a mount point. The node notices that by itself.',
@@ -122,7 +124,7 @@ function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RES
 
 const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<keyof typeof DISKS>[] =>
   decodeNodeNotices(StatusDescription).flatMap(({ kind, text: cause }): readonly Problem<keyof typeof DISKS>[] => {
-    if (kind === 'copied' || kind === 'missing-volume') return [{ kind, severity: 'warning', cause }];
+    if (kind === 'copied' || kind === 'missing-volume' || kind === 'held-volume') return [{ kind, severity: 'warning', cause }];
     return kind === 'kept' ? [{ kind, severity: 'info', cause }] : [];
   });
 

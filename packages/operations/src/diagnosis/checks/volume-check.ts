@@ -19,7 +19,7 @@ const REMEDIES = {
   ineligible: `When the node may work again, run \`steppe node eligibility -enable NODE_ID\`. ${THEN}`,
   unready: `Follow the remedy of nodes.resources for that node. ${THEN}`,
   excluded: `Change the node_pool, datacenters or constraints of the job to match \`steppe node status -verbose NODE_ID\`. ${THEN}`,
-  'lost-dynamic': `${RESTORE} run \`steppe volume register -namespace=NAMESPACE FILE\` with the same name and the new node_id and host_path, and \`steppe volume delete -namespace=NAMESPACE -force VOLUME_ID\` for the old volume. For an app, \`steppe app status\` names the commands that restore its backup instead.`,
+  'lost-dynamic': `Run \`steppe backups restore -namespace=NAMESPACE JOB\`. Without scheduled backups: ${RESTORE.toLowerCase()} run \`steppe volume register -namespace=NAMESPACE FILE\` with the same name and the new node_id and host_path, and \`steppe volume delete -namespace=NAMESPACE -force VOLUME_ID\` for the old volume.`,
   'lost-static': `${RESTORE} give that node a host_volume block of the same name, and restart its agent.`,
 };
 

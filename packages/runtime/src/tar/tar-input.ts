@@ -1,4 +1,4 @@
-import { ChunkReader } from '@steppe/runtime/internal';
+import { ChunkReader } from '../streams/chunk-reader.js';
 
 export const BLOCK = 512;
 

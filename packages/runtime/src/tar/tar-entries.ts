@@ -1,7 +1,6 @@
-import { displayPath } from '../../files/byte-path.js';
-import type { ArchiveEntry, Piece } from '../archive-entry.js';
+import { displayPath, type Piece, type TarEntry } from './archive-entry.js';
 import { readLayout, type Region } from './file-layout.js';
-import { parsePaxRecords, withGlobalRecords, withRecords, type PaxRecords } from './pax-records.js';
+import { decimalSize, parsePaxRecords, UNCHANGED_KEY, withGlobalRecords, withRecords, type PaxRecords } from './pax-records.js';
 import { isHeader, parseHeader, textAt, type TarHeader } from './tar-header.js';
 import { BLOCK, corrupt, paddingOf, TarInput } from './tar-input.js';
 
@@ -13,7 +12,7 @@ const ZEROS = Buffer.alloc(BLOCK);
  * Reads an archive in the formats v7, ustar, GNU or pax.
  * @throws an `Error` for anything that it cannot reproduce exactly
  */
-export async function* readTarEntries(chunks: AsyncGenerator<Buffer>): AsyncGenerator<ArchiveEntry> {
+export async function* readTarEntries(chunks: AsyncGenerator<Buffer>): AsyncGenerator<TarEntry> {
   try {
     const input = new TarInput(chunks);
     yield* readEntries(input);
@@ -23,7 +22,7 @@ export async function* readTarEntries(chunks: AsyncGenerator<Buffer>): AsyncGene
   }
 }
 
-async function* readEntries(input: TarInput): AsyncGenerator<ArchiveEntry> {
+async function* readEntries(input: TarInput): AsyncGenerator<TarEntry> {
   let global: PaxRecords = new Map();
   let local: PaxRecords = new Map();
   const longNames = new Map<string, string>();
@@ -57,13 +56,16 @@ async function readEntry(
   block: Buffer,
   header: TarHeader,
   records: PaxRecords,
-): Promise<ArchiveEntry | undefined> {
-  const { flag, name, mode, mtime, target, size } = header;
-  const attributes = { name, mode, mtime };
+): Promise<TarEntry | undefined> {
+  const { flag, name, mode, mtime, uid, gid, target, size } = header;
+  const attributes = { name, mode, mtime, uid, gid };
   if (flag === 'M' || records.has('GNU.volume.filename')) {
     throw new Error('the file is one part of a multi-volume archive');
   }
-  // No data follows these three, whatever their size says.
+  const unchanged = records.get(UNCHANGED_KEY);
+  if (unchanged !== undefined) return { ...attributes, type: 'unchanged', size: decimalSize(unchanged) };
+  // No data follows these types, whatever their size says.
+  if (['3', '4', '6'].includes(flag)) return { ...attributes, type: 'special' };
   if (flag === '1') return { ...attributes, type: 'hard link', target };
   if (flag === '2') return { ...attributes, type: 'symlink', target };
   if (flag === '5') return { ...attributes, type: 'directory' };
@@ -76,7 +78,6 @@ async function readEntry(
     const layout = await readLayout(input, block, header, records);
     return { ...attributes, type: 'file', size: layout.size, content: readPieces(input, layout.regions, size) };
   }
-  if (['3', '4', '6'].includes(flag)) throw new Error(`entry is a device or a pipe: ${displayPath(name)}`);
   throw new Error(`entry has the unsupported type ${JSON.stringify(flag)}: ${displayPath(name)}`);
 }
 

@@ -4,8 +4,11 @@ import { corrupt } from './tar-input.js';
 /** Values are bytes, one in each character. */
 export type PaxRecords = ReadonlyMap<string, string>;
 
-/** The other keys describe owners and extended attributes, which are not unpacked. */
-const USED = /^(?:path|linkpath|size|mtime|GNU\.volume\.filename|GNU\.sparse\.(?:major|minor|name|size|realsize|map))$/;
+/** The key with the size of a file whose content the archive leaves out. */
+export const UNCHANGED_KEY = 'STEPPE.unchanged';
+
+/** The other keys describe the names of owners and extended attributes, which are not unpacked. */
+const USED = /^(?:path|linkpath|size|mtime|uid|gid|STEPPE\.unchanged|GNU\.volume\.filename|GNU\.sparse\.(?:major|minor|name|size|realsize|map))$/;
 const MAX_GLOBAL_BYTES = 4_096;
 
 /** Parses records of the form `LENGTH KEY=VALUE\n`. */
@@ -37,12 +40,14 @@ export function withGlobalRecords(before: PaxRecords, data: Buffer): PaxRecords 
 
 /** An empty value cancels a global record, so that the header's own field counts. */
 export function withRecords(header: TarHeader, records: PaxRecords): TarHeader {
-  const [size, mtime] = [records.get('size'), records.get('mtime')];
+  const [size, mtime, uid, gid] = ['size', 'mtime', 'uid', 'gid'].map((key) => records.get(key));
   return {
     ...header,
     name: records.get('GNU.sparse.name') || records.get('path') || header.name,
     target: records.get('linkpath') || header.target,
     size: size ? decimalSize(size) : header.size,
+    uid: uid ? decimalSize(uid) : header.uid,
+    gid: gid ? decimalSize(gid) : header.gid,
     mtime: mtime ? seconds(mtime) : header.mtime,
   };
 }

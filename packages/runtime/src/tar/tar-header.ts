@@ -1,9 +1,8 @@
-import type { BytePath } from '../../files/byte-path.js';
-import type { EntryAttributes } from '../archive-entry.js';
+import type { BytePath, TarAttributes } from './archive-entry.js';
 import { corrupt } from './tar-input.js';
 
-/** A header block of the formats v7, ustar and GNU. Owners are not read, because the agent chooses them. */
-export interface TarHeader extends EntryAttributes {
+/** A header block of the formats v7, ustar and GNU. */
+export interface TarHeader extends TarAttributes {
   readonly flag: string;
   /** The number of bytes that follow in the archive. */
   readonly size: number;
@@ -11,7 +10,7 @@ export interface TarHeader extends EntryAttributes {
   readonly isGnu: boolean;
 }
 
-const CHECKSUM_AT = 148;
+export const CHECKSUM_AT = 148;
 const CHECKSUM_LENGTH = 8;
 const SPACE = 0x20;
 
@@ -19,12 +18,16 @@ const SPACE = 0x20;
 export function isHeader(block: Buffer): boolean {
   const field = textAt(block, CHECKSUM_AT, CHECKSUM_LENGTH);
   if (!/^ *[0-7]+ *$/.test(field)) return false;
-  const bytes = Buffer.from(block).fill(SPACE, CHECKSUM_AT, CHECKSUM_AT + CHECKSUM_LENGTH);
   const stated = Number.parseInt(field, 8);
-  return (
-    stated === bytes.reduce((sum, byte) => sum + byte, 0) ||
-    stated === new Int8Array(bytes).reduce((sum, byte) => sum + byte, 0)
-  );
+  return stated === checksumOf(block) || stated === checksumOf(new Int8Array(block));
+}
+
+/** The sum of a header's bytes, in which the checksum itself counts as spaces. */
+export function checksumOf(block: Uint8Array | Int8Array): number {
+  let sum = CHECKSUM_LENGTH * SPACE;
+  for (let at = 0; at < block.length; at += 1)
+    if (at < CHECKSUM_AT || at >= CHECKSUM_AT + CHECKSUM_LENGTH) sum += block[at] ?? 0;
+  return sum;
 }
 
 export function parseHeader(block: Buffer): TarHeader {
@@ -36,6 +39,8 @@ export function parseHeader(block: Buffer): TarHeader {
   return {
     name: prefix === '' ? name : `${prefix}/${name}`,
     mode: numberAt(block, 100, 8),
+    uid: numberAt(block, 108, 8),
+    gid: numberAt(block, 116, 8),
     size: sizeAt(block, 124),
     mtime: numberAt(block, 136, 12),
     flag: textAt(block, 156, 1) || '0',

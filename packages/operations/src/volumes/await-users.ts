@@ -1,0 +1,36 @@
+import { unlessMissing } from '@steppe/api/internal';
+import { describeVolume, readVolumeStatus, type Session, type VolumeAddress } from '@steppe/apps/internal';
+import { sleep, SystemClock } from '@steppe/runtime';
+import { groupOf } from './job-volumes.js';
+
+const POLL_MS = 500;
+/** A job that has waited for long may be in the longest delay of its rescheduling. */
+const PLACEMENT_MS = 90_000;
+
+/**
+ * Waits until the main tasks of an allocation run on a released volume, which shows that any dump has been loaded.
+ * @throws if one fails first, or if none is placed
+ */
+export async function awaitUser(session: Pick<Session, 'client' | 'signal'>, volume: VolumeAddress): Promise<void> {
+  const { client, signal } = session;
+  const clock = new SystemClock();
+  const seen = new Set<string>();
+  for (let deadline = clock.monotonic() + PLACEMENT_MS; clock.monotonic() < deadline; ) {
+    const users = (await readVolumeStatus(session, volume)).Allocations ?? [];
+    for (const id of users) seen.add(id);
+    if (users.length > 0) deadline = clock.monotonic() + PLACEMENT_MS;
+    for (const id of seen) {
+      const allocation = await unlessMissing(client.get('/v1/allocation/{id}', { id }));
+      if (allocation === undefined) continue;
+      const states = allocation.TaskStates ?? {};
+      if (Object.values(states).some(({ Failed, Restarts }) => Failed || Restarts > 0))
+        throw new Error(
+          `The data is in place, but a task on ${describeVolume(volume)} has failed. \`steppe alloc status -namespace=${allocation.Namespace} ${id.slice(0, 8)}\` shows why.`,
+        );
+      const main = (groupOf(allocation)?.Tasks ?? []).filter(({ Lifecycle }) => !Lifecycle?.Hook);
+      if (main.every(({ Name }) => states[Name]?.State === 'running')) return;
+    }
+    await sleep(clock, POLL_MS, signal && { signal });
+  }
+  throw new Error(`The data is in place, but no job has started on ${describeVolume(volume)}. See \`steppe doctor\`.`);
+}
