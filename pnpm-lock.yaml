@@ -850,6 +850,9 @@ importers:
         specifier: 2.9.1
         version: 2.9.1
     devDependencies:
+      '@steppe/client':
+        specifier: workspace:*
+        version: link:../client
       '@steppe/scheduler':
         specifier: workspace:*
         version: link:../scheduler

@@ -104,8 +104,11 @@ skipUnless(
 
   test('a run that is killed while it prunes is found, and does not block the next, also with a new CA', async () => {
     await run(`cd ${blog}; steppe app run -i=false touch /data/mended`);
+    // An incomplete file gives the retention something to delete.
+    const [{ hostname }] = JSON.parse(await run(`${RESTIC} snapshots --json`));
+    await run(`echo | ${RESTIC} backup --stdin --host=${hostname} --tag=steppe,pair=1 --time='2099-01-01 00:00:00'`);
     // The host has its own processes. This kills the run once the lock of its retention is in the repository.
-    const killer = `until pid=$(pgrep -f '^restic.* prune') && curl -s -H 'Accept: application/json' http://10.0.0.2:8888/buckets/backups/steppe/locks/ | grep -q FullPath; do sleep 0.01; done; kill -KILL $(ps -o ppid= $pid) $pid`;
+    const killer = `until pid=$(pgrep -f '^restic.* --prune') && curl -s -H 'Accept: application/json' http://10.0.0.2:8888/buckets/backups/steppe/locks/ | grep -q FullPath; do sleep 0.01; done; kill -KILL $(ps -o ppid= $pid) $pid`;
     const [output] = await Promise.all([refused('steppe backups run'), cluster.reader.on('server-1', killer)]);
     expect(output).toContain('ended early');
     expect(await run(`${RESTIC} --no-lock list locks`)).toMatch(/^\w{64}$/m);

@@ -167,9 +167,9 @@ skipUnless(
   });
 
   test('let working machines go, which then stay stopped', async () => {
-    expect(await colleague.run(`${next} machine remove worker`, 1)).toContain('the ingress');
+    expect(await colleague.run(`${next} machine remove worker`, 1)).toContain('its work cannot move');
     await owner.run(`${next} app destroy -yes -name=shop`);
-    await colleague.run(`${next} machine remove -yes worker`);
+    await colleague.run(`${next} machine remove -yes -force worker`);
     // Its connection has one of these two addresses.
     for (const name of ['birch', 'cedar'] as const) await colleague.run(`${next} machine remove ${name}`);
     expect(await colleague.run(`${next} machine remove elder`, 1)).toContain('the last working server');

@@ -2,7 +2,6 @@ import { afterEach, expect, jest, test } from '@jest/globals';
 import { createClient } from '@steppe/api/node';
 import { ensureNamespace, updateBackupRecord } from '@steppe/apps/internal';
 import {
-  backUpApps,
   BackupRun,
   BACKUPS_JOB,
   backupsJob,
@@ -14,8 +13,6 @@ import {
   type RunDeps,
 } from '@steppe/operations/backups/internal';
 import { BACKUP_CHECK, backupNotes, Deadline, RegionReader, type Facts } from '@steppe/operations/diagnosis/internal';
-import { SystemClock } from '@steppe/runtime';
-import { abortable } from '@steppe/runtime/internal';
 import { createTempDirectory, writeFiles } from '@steppe/testing';
 import { join } from 'node:path';
 import { refusal, Shop, skipPauses } from '../testing/shop.js';
@@ -27,6 +24,9 @@ const VOLUME = { volumes: { data: '/data' } };
 const RESTIC = {
   run: () => Promise.resolve(''),
   retain: () => Promise.resolve(),
+  list: () => Promise.resolve({ backups: [], unreadable: [] }),
+  check: () => Promise.resolve(undefined),
+  repair: () => Promise.resolve(),
   async store(_file: string, chunks: Chunks): Promise<number> {
     for await (const _ of chunks);
     return 0;
@@ -60,7 +60,7 @@ async function backedUp(dueMs = Date.now() + HOUR_MS): Promise<Shop> {
   return shop;
 }
 
-/** Does the work of a launch in this process. The server refuses its keys, and every command in a task fails. */
+/** Does the work of a launch in this process. The server refuses its keys. */
 async function runBackup(shop: Shop, changes: Partial<RunDeps> = {}): Promise<string> {
   skipPauses();
   shop.node.batch = 'running';
@@ -140,55 +140,28 @@ test('no old backup is deleted after the backup of the region has failed', async
 
 test('a volume that has replaced another is not backed up until somebody accepts it', async () => {
   const shop = await backedUp();
-  expect(await runBackup(shop)).toContain('The files of the volume data could not be read');
+  expect(await runBackup(shop)).toContain('Backed up default/shop.');
   await shop.succeed('app stop');
   await shop.loseVolume();
   await shop.succeed('deploy -new-volumes');
 
   const [, remedy = ''] = /"data" was replaced.*`steppe (job stop .*)`/.exec(await runBackup(shop)) ?? [];
   await shop.succeed(remedy.replace('stop', 'stop -detach'));
-  expect(await runBackup(shop)).toContain('could not be read');
+  expect(await runBackup(shop)).toContain('Backed up default/shop.');
 });
 
-test('an app that hangs, or is being deployed, does not hold up the next', async () => {
-  const shop = await Shop.deployed(VOLUME);
-  shop.node.rollout = 'starting';
-  await shop.succeed('deploy -name=blog -detach');
-  const timers = new Map<number, () => void>();
-  jest.spyOn(SystemClock.prototype, 'setTimer').mockImplementation((ms, callback) => {
-    if (!timers.has(ms)) timers.set(ms, callback);
-    const timer = setTimeout(callback, ms <= 10_000 ? 0 : ms);
-    return { cancel: () => clearTimeout(timer) };
-  });
-  const results: string[] = [];
-  let opened = 0;
-  const apps = ['shop', 'blog', 'gone'].map((app) => ({ namespace: 'default', app, sources: [] }));
-  await backUpApps(apps, {
-    connect: () => Promise.resolve(clientsOf(shop)),
-    open: (signal) => {
-      if ((opened += 1) > 1) return Promise.resolve(RESTIC);
-      timers.get(60_000)?.();
-      return abortable(new Promise(() => undefined), signal);
-    },
-    record: async ({ app }, { failure }) => {
-      results.push(`${app}: ${failure}`);
-      timers.get(2 * HOUR_MS)?.();
-      if (app === 'shop') await shop.api.delete('/v1/job/{id}', { id: 'blog', purge: true });
-    },
-    warn: () => undefined,
-    signal: new AbortController().signal,
-  });
-  expect(results).toEqual([/^gone/, /^shop.*longer than 2 hours/, /^blog/].map((each) => expect.stringMatching(each)));
-});
-
-test('the status names the volumes of no app', async () => {
+test('a volume of no app is backed up, unless it opts out, and the status says which', async () => {
   const shop = await backedUp();
   await shop.addVolume('loose');
+  await shop.addVolume('cache', shop.node, 'default', { backup: 'false' });
+  const output = await runBackup(shop);
+  expect([output.includes('Backed up volume default/loose'), output.includes('cache')]).toEqual([true, false]);
   expect(JSON.parse((await shop.succeed('backups status -json')).out)).toMatchObject({
     Apps: [{ Name: 'shop', Problem: '' }],
-    OtherVolumes: [{ Name: 'loose' }],
+    Volumes: [{ Name: 'loose', Problem: '' }],
+    OtherVolumes: [{ Name: 'cache', Reason: 'it opts out' }],
   });
-  expect((await shop.succeed('backups status')).out).toMatch(/default\/shop +1h[^]*Not Backed Up[^]*loose/);
+  expect((await shop.succeed('backups status')).out).toMatch(/loose[^]*Not Backed Up[^]*cache/);
 });
 
 test('enable refuses what cannot work, before it changes anything', async () => {

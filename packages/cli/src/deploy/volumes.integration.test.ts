@@ -1,8 +1,9 @@
-import { expect, test } from '@jest/globals';
+import { afterEach, expect, jest, test } from '@jest/globals';
 import { writeFiles } from '@steppe/testing';
+import { readdirSync, readFileSync, renameSync } from 'node:fs';
+import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { describeRecovery } from '../machine/recovery-commands.js';
-import { broken, denied, refusal, Shop } from '../testing/shop.js';
+import { broken, denied, refusal, Shop, skipPauses } from '../testing/shop.js';
 
 const DATA = 'steppe-shop--data';
 const WITH_VOLUME = { volumes: { data: '/data' } };
@@ -12,17 +13,20 @@ async function expectAllRefuse(shop: Shop, text: string, lines = STARTING): Prom
   for (const line of lines) expect({ line, ...(await shop.run(line)) }).toMatchObject({ line, ...refusal(text) });
 }
 
-async function expectServersRefuse(shop: Shop): Promise<void> {
-  const [id, text] = ['shop', `the restore of the volume ${DATA} is unfinished`];
-  for (const line of ['job start -detach shop', 'job revert -detach shop 0'])
-    expect(await shop.run(line)).toMatchObject(refusal(text));
-  for (const request of [
-    () => shop.api.put('/v1/steppe/app/{name}/start', { name: id }),
-    () => shop.api.put('/v1/job/{id}/scale', { id }, { Target: { Group: 'web' }, Count: 2 }),
-    () => shop.edit((job) => Object.assign(job, { ID: 'other', Meta: null, Stop: false })),
-  ])
-    await expect(request()).rejects.toThrow(text);
+const filesOf = (shop: Shop): readonly string[] => readdirSync(shop.disks.pathsOf(DATA).at(-1) ?? '');
+
+/** An app whose volume has the file `old`, with an archive `data.tar.gz` that has the file `saved`. */
+async function withArchive(): Promise<Shop> {
+  skipPauses();
+  const shop = await Shop.deployed(WITH_VOLUME);
+  const [path = ''] = shop.disks.pathsOf(DATA);
+  writeFiles(path, { saved: 'saved' });
+  await shop.succeed('app volume save data data.tar.gz');
+  renameSync(join(path, 'saved'), join(path, 'old'));
+  return shop;
 }
+
+afterEach(() => void jest.restoreAllMocks());
 
 test('a new volume is private and joins the others, and a removed one keeps its data', async () => {
   const shop = await Shop.create({ volumes: { data: '/data', home: '~', files: './files/' } });
@@ -106,49 +110,46 @@ test('the volume of a node that is down is given up only with -new-volumes, and 
   expect((await shop.succeed('deploy -new-volumes -detach')).changes).toEqual([`give up ${DATA}`, `create ${DATA}`]);
 });
 
-test('a restore replaces only the volume of a removed node, and nothing starts before it has filled that', async () => {
-  const shop = await Shop.deployed(WITH_VOLUME);
-  writeFiles(shop.directory, { 'data.tar.gz': gzipSync(Buffer.alloc(1_024)) });
+test('a restore replaces only the volume of a removed node, and the app then starts on its successor', async () => {
+  const shop = await withArchive();
   const restore = 'app volume restore -new-volumes data data.tar.gz';
   const heir = await shop.server.addNode();
-  heir.batch = 'running';
   await shop.node.setStatus('down');
-  expect((await describeRecovery(shop.api, [shop.node.id])).match(/steppe .*/g)).toEqual([
-    'steppe app stop -namespace=default -name=shop',
-    'steppe app volume restore -namespace=default -name=shop -new-volumes data FILE',
-    'steppe app start -namespace=default -name=shop',
-  ]);
   await shop.succeed('app stop');
   await expectAllRefuse(shop, 'may return with newer data', [restore]);
   await shop.api.put('/v1/node/{id}/evict', { id: shop.node.id });
   await expectAllRefuse(shop, 'restore -new-volumes data', ['app volume restore data data.tar.gz']);
   shop.intercept['PUT /v1/volume/host/create'] = broken;
-  expect((await shop.run(restore)).changes).toContain(`give up ${DATA}`);
+  expect(await shop.run(restore)).toMatchObject(refusal('Error creating the volume'));
   delete shop.intercept['PUT /v1/volume/host/create'];
-  await expectAllRefuse(shop, 'no longer exists');
-  // Every command in a task of this fixture fails.
-  expect(await shop.run(restore)).toMatchObject({ code: 1, changes: expect.arrayContaining([`create ${DATA}`]) });
-  await expectAllRefuse(shop, 'is unfinished', [...STARTING, 'app volume save data new.tar.gz']);
-  await expectServersRefuse(shop);
-  expect((await shop.run(restore)).error).toContain('has ended with the code 3');
+  expect((await shop.succeed(restore)).changes).toEqual(expect.arrayContaining([`create ${DATA}`, `give up ${DATA}`]));
+  expect([filesOf(shop), (await shop.record()).Volumes]).toMatchObject([['saved'], [{ NodeID: heir.id }]]);
+  await shop.succeed('app start');
+  expect((await shop.succeed('app status')).out).toMatch(/Last Restore += .*data\.tar\.gz/);
 });
 
-test('a restore that is cut off after its last byte keeps the app from starting, until somebody accepts the files', async () => {
-  const shop = await Shop.deployed(WITH_VOLUME);
-  writeFiles(shop.directory, { 'data.tar.gz': gzipSync(Buffer.alloc(1_024)) });
-  const restore = 'app volume restore -replace -foreign data data.tar.gz';
+test('an archive that is cut off changes nothing, and the app can start again', async () => {
+  const shop = await withArchive();
+  writeFiles(shop.directory, { 'cut.tar.gz': readFileSync(join(shop.directory, 'data.tar.gz')).subarray(0, -9) });
   await shop.succeed('app stop');
-  shop.node.batch = 'running';
-  shop.outputAfterInput = 'steppe-volume-unchanged';
-  expect((await shop.run(restore)).code).toBe(1);
-  expect((await shop.record()).Volumes).toHaveLength(1);
-  shop.outputAfterInput = '';
-  expect((await shop.run(restore)).code).toBe(1);
-  await expectAllRefuse(shop, 'is unfinished');
-  await expectServersRefuse(shop);
-  await shop.api.put('/v1/job/{id}/scale', { id: 'shop' }, { Target: { Group: 'web' }, Count: 0 });
-  await shop.succeed('deploy -new-volumes');
+  expect(await shop.run('app volume restore -replace data cut.tar.gz')).toMatchObject(refusal('data is unchanged'));
+  expect(filesOf(shop)).toEqual(['old']);
   await shop.succeed('app start');
+});
+
+test.each([0, 1, 2, 3])('a power cut at rename %i leaves a whole volume, which nothing uses or saves', async (at) => {
+  const shop = await withArchive();
+  const restore = 'app volume restore -replace data data.tar.gz';
+  await shop.succeed('app stop');
+  expect(await shop.disks.cutPower(at, () => shop.run(restore))).toMatchObject(refusal('repeat this command'));
+  expect(filesOf(shop)).toEqual(['.steppe-restore', at < 2 ? 'old' : 'saved']);
+  expect(await shop.run('app volume save data new.tar.gz')).toMatchObject(refusal('is unfinished'));
+  await shop.succeed('job start -detach shop');
+  const allocations = await shop.api.get('/v1/job/{id}/allocations', { id: 'shop' });
+  expect(allocations?.filter(({ DesiredStatus }) => DesiredStatus === 'run')).toEqual([]);
+  await shop.succeed('app stop');
+  await shop.succeed(restore);
+  expect(filesOf(shop)).toEqual(['saved']);
 });
 
 test('another volume of the same name is not taken for the recorded one', async () => {
@@ -191,19 +192,8 @@ test('an archive replaces no file, and no volume that is in use or that it was n
     'restore data server.js': 'under a running app',
   }))
     await expectAllRefuse(shop, text, [`app volume ${line}`]);
-  shop.node.lingers = true;
-  await shop.succeed('app stop -detach');
-  await expectAllRefuse(shop, 'still uses the volume', ['app volume restore data server.js']);
-  shop.node.lingers = false;
-  await shop.server.settle();
+  await shop.succeed('app stop');
+  await expectAllRefuse(shop, 'is not a gzipped tar file', ['app volume restore -replace data server.js']);
   writeFiles(shop.directory, { 'other.tar.gz': gzipSync(Buffer.alloc(1_024)) });
   await expectAllRefuse(shop, 'add -foreign', ['app volume restore -replace data other.tar.gz']);
-});
-
-test('saving looks up no program in the PATH of the app', async () => {
-  const shop = await Shop.deployed(WITH_VOLUME);
-  shop.node.batch = 'running';
-  await shop.run('app volume save data new.tar.gz');
-  expect(shop.lastCommand).toContain('save');
-  expect(shop.lastCommand[0]).toBe('/bin/sh');
 });

@@ -5,13 +5,14 @@ import { ingressSettingsOf } from '@steppe/apps/internal';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { NOTIFICATIONS } from '@steppe/operations/alerts/internal';
 import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
-import { errorMessage } from '@steppe/values';
+import { errorMessage, parseGoFlags } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { warnTo } from '../app/event-printer.js';
 import { backupsEnable } from '../backups/backups-enable.js';
 import { ingressEnable } from '../ingress/ingress-enable.js';
 import { notificationsEnable } from '../notifications/notifications-enable.js';
 import type { CliIo } from '../shared/cli-io.js';
+import type { Command } from '../shared/command.js';
 import type { Step } from './machines.js';
 
 const WATCHER_JOB = { id: NOTIFICATIONS, namespace: NOTIFICATIONS };
@@ -35,8 +36,8 @@ export function serviceSteps({ ingress, watcher }: PinnedJobs, heir: NodeListStu
   const moveIngress = async (): Promise<void> => {
     const { driver, namespaces: [namespace = 'default'] = [] } = ingressSettingsOf(ingress) ?? {};
     // An update tries the program first, and so finds out at once that the node lacks it.
-    const flags = { node, namespace, update: driver === 'exec' };
-    const code = await Promise.resolve(ingressEnable.run({ flags, args: [], io })).catch((cause: unknown) => {
+    const words = [`-node=${node}`, `-namespace=${namespace}`, `-update=${driver === 'exec'}`];
+    const code = await runCommand(ingressEnable, words, io).catch((cause: unknown) => {
       const advice = driver === 'exec' ? ` \`steppe machine add\` for ${name} copies Traefik there.` : '';
       throw new Error(`${errorMessage(cause)}${advice}`, { cause });
     });
@@ -46,7 +47,7 @@ export function serviceSteps({ ingress, watcher }: PinnedJobs, heir: NodeListStu
     ingress !== undefined && { text: `move the ingress to ${name}. Point your domains there`, run: moveIngress },
     watcher !== undefined && {
       text: `move the notifications to ${name}`,
-      run: () => attempt(`notifications enable -node=${node}`, io, () => notificationsEnable.run({ flags: { node }, args: [], io })),
+      run: () => attempt(`notifications enable -node=${node}`, io, () => runCommand(notificationsEnable, [`-node=${node}`], io)),
     },
   ];
 }
@@ -55,11 +56,14 @@ export function serviceSteps({ ingress, watcher }: PinnedJobs, heir: NodeListStu
 export const backupsStep = ({ backups }: PinnedJobs, io: CliIo): Step | false =>
   backups !== undefined && {
     text: 'move the backups to the machine of a server, and make one there',
-    run: () => attempt('backups enable', io, () => backupsEnable.run({ flags: {}, args: [], io })),
+    run: () => attempt('backups enable', io, () => runCommand(backupsEnable, [], io)),
   };
 
+const runCommand = async (command: Command, words: readonly string[], io: CliIo): Promise<number> =>
+  command.run({ flags: parseGoFlags(words, command.flags).values, args: [], io });
+
 /** A receiver or a bucket that fails must not keep a machine in the cluster. */
-async function attempt(command: string, io: CliIo, run: () => Promise<number> | number): Promise<void> {
+async function attempt(command: string, io: CliIo, run: () => Promise<number>): Promise<void> {
   try {
     await run();
   } catch (error) {

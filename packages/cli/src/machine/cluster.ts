@@ -1,5 +1,5 @@
 import { BUILD } from '@steppe/agent-core';
-import type { ApiClient } from '@steppe/api';
+import type { AgentMember, ApiClient } from '@steppe/api';
 import { whyNoSandbox } from '@steppe/apps/internal';
 import { certificatesIn } from '@steppe/certificates/internal';
 import { tryDecodeValue } from '@steppe/domain/decoding/internal';
@@ -30,7 +30,7 @@ export function sharesCa({ ca }: MachineFacts, file = ''): boolean {
   return file !== '' && certificatesIn(readFileSync(file, 'utf8')).some((each) => trusted.includes(String(each)));
 }
 
-async function listLiveServers(client: ApiClient): Promise<Parameters<typeof serversOf>[0]> {
+export async function listLiveServers(client: ApiClient): Promise<readonly AgentMember[]> {
   const { Members, ServerRegion } = await client.get('/v1/agent/members');
   return Members.filter(({ Status, Tags }) => Status === 'alive' && Tags?.['region'] === ServerRegion);
 }

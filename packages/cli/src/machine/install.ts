@@ -7,6 +7,7 @@ import { stat } from 'node:fs/promises';
 import { Readable } from 'node:stream';
 import { eventPrinter } from '../app/event-printer.js';
 import type { CliIo } from '../shared/cli-io.js';
+import { systemPath } from './machine-facts.js';
 import type { Machine, Step } from './machines.js';
 import { readNativeVersions, findVersionWithSameNode, type Part, type Release } from './own-release.js';
 import type { TraefikHost } from './provide-traefik.js';
@@ -54,6 +55,11 @@ export function resticStep(machine: Machine, io: CliIo): Step | false {
   const run = (): Promise<void> => change(machine, 'install restic', ['try_package', APT_WAIT_SECONDS, 'restic'], io);
   return lacks.has('restic') && !lacks.has('debian') && { text: 'install restic with apt-get, for backups', run };
 }
+
+export const etcdStep = (machine: Machine, io: CliIo): Step => ({
+  text: 'restart its server with its state in etcd, while its tasks keep running',
+  run: () => change(machine, 'move the state to etcd', ['use_etcd', systemPath('server', 'config')], io),
+});
 
 /** Points the machine's commands to a version, and removes unused versions except for the previous one. */
 export function activationStep(machine: Machine, name: string, io: CliIo): Step {

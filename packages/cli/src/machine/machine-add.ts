@@ -33,6 +33,7 @@ import {
   sharesCa,
   warnOfMissingSandbox,
 } from './cluster.js';
+import { growRegion } from './grow-region.js';
 import { activationStep, installationSteps, resticStep, runSteppe, traefikHost } from './install.js';
 import { removeLostMachines } from './lost-cluster.js';
 import { afterFirstBoot, readFacts, systemPath } from './machine-facts.js';
@@ -108,6 +109,8 @@ export const machineAdd = defineCommand({
     if (invalid !== undefined) throw new UsageError(`${invalid.cause} ${invalid.remedy}`);
     if (flags.restore === undefined) {
       refuseFlags(flags, ['repository', 'passphrase-file', 'replace', 'all-lost'], 'a restore, so it needs -restore');
+      const isJoining = flags['new-cluster'] !== true && isConnected(io);
+      if (flags.server === true && flags.single !== true && isJoining) await growRegion(flags, io);
       return addMachine(destination, flags, io);
     }
     requireClientIfAllLost(flags);
@@ -127,6 +130,9 @@ async function addMachine(destination: string, flags: Flags, io: CliIo, restorin
   );
 }
 
+const isConnected = (io: CliIo): boolean =>
+  isAddressGiven({ flags: {}, io }) || savedConnection(io.environment) !== undefined;
+
 const hasAgents = ({ facts }: Machine): boolean => (facts.server ?? facts.client) !== undefined;
 
 async function planAddition(
@@ -141,9 +147,8 @@ async function planAddition(
     : found;
   const { destination, facts } = machine;
   const source = { flags: {}, io };
-  const isConnected = isAddressGiven(source) || savedConnection(io.environment) !== undefined;
   const relation = sharesCa(facts, connectionOf(source).caCert) ? 'same' : 'other';
-  const roles = chooseRoles(flags, facts, isConnected ? relation : 'none');
+  const roles = chooseRoles(flags, facts, isConnected(io) ? relation : 'none');
   const client = createCommandClient({ flags: {}, io: toCluster });
   const requested = { machine, roles, flags, client, isTunneled: toCluster !== io, restoring, io };
   const etcd = roles.isServer && facts.server === undefined && flags.single !== true;

@@ -57,7 +57,8 @@ describe('an upgrade', () => {
 test('a removal stops the client before the server, and forces only an agent that is down', () => {
   const target = { ...server('a'), client: { ...agent('a'), state: 'down' as const } };
   const machine = login('root@a', { server: {}, client: {} });
-  expect(removalSteps({ target, machine, client: {} as ApiClient, io }).map(({ text }) => text)).toEqual([
+  const succession = { before: [], after: [] };
+  expect(removalSteps({ target, machine, client: {} as ApiClient, io, succession }).map(({ text }) => text)).toEqual([
     'run `steppe leave -role=client -uninstall -force` on root@a, which keeps its data',
     'evict its node, which ends its access for good',
     'run `steppe leave -role=server -uninstall` on root@a, which keeps its data',

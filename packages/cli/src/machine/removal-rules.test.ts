@@ -1,9 +1,7 @@
 import { expect, test } from '@jest/globals';
-import type { ApiClient } from '@steppe/api';
-import { BACKUPS_JOB } from '@steppe/operations/backups/internal';
 import type { RegionMachine, Server } from './inventory.js';
 import type { Machine } from './machines.js';
-import { checkAccess, checkQuorum, listLosses } from './removal-rules.js';
+import { checkAccess, checkQuorum } from './removal-rules.js';
 
 type Kind = 'up' | 'down' | 'left' | 'learner' | 'lost learner';
 
@@ -52,20 +50,4 @@ test('a login is used only if it has no other agent, and Steppe was installed ov
   expect(checkAccess(server, { ...both, client: undefined })).toBe(server);
   expect(checkAccess(login({ serverId: 'new', nodeId: 'b' }), both)).toBe('host does not have its agents.');
   expect(checkAccess(login({ serverId: 'a', current: '' }), both)).toContain('by other means');
-});
-
-test('the losses of a node are its volumes of all namespaces, its configured volumes, and its backups', async () => {
-  const get = async (path: string, query: Readonly<Record<string, string>>): Promise<unknown> => {
-    if (path === '/v1/volumes')
-      return query['namespace'] === '*' && query['node_id'] === 'n'
-        ? [{ Name: 'db', Namespace: 'shop', HostPath: '/srv/db' }]
-        : [];
-    if (path === '/v1/node/{id}') return { HostVolumes: { db: { ID: 'v', Path: '/srv/db' }, logs: { Path: '/logs' } } };
-    return { Stop: false, Constraints: [{ RTarget: query['id'] === BACKUPS_JOB.id ? 'n' : 'other' }] };
-  };
-  expect(await listLosses({ get } as unknown as ApiClient, 'n')).toEqual([
-    'the volume "db" of the namespace "shop", in /srv/db',
-    'the configured volume "logs", in /logs',
-    expect.stringContaining('its scheduled backups'),
-  ]);
 });

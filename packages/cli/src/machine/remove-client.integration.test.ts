@@ -1,5 +1,7 @@
 import { beforeEach, expect, test } from '@jest/globals';
 import { ApiClient } from '@steppe/api';
+import { writeFiles } from '@steppe/testing';
+import { readdirSync } from 'node:fs';
 import { INGRESS_JOB } from '@steppe/domain/internal';
 import { broken, refusal, replying, Shop, skipPauses } from '../testing/shop.js';
 import { unreachableSsh } from '../testing/unreachable-ssh.js';
@@ -19,7 +21,7 @@ async function withRecord(shop: Shop): Promise<{ readonly shop: Shop; readonly l
 
 const writes = ({ requests }: Awaited<ReturnType<Shop['run']>>): readonly string[] =>
   requests
-    .filter(({ method }) => method !== 'GET')
+    .filter(({ method, path }) => method !== 'GET' && !path.endsWith('/plan'))
     .map(({ method, path }) => `${method} ${path.replace(/[\da-f-]{36}/, 'ID')}`);
 
 test('only a management token stores a destination, and only one that ssh cannot take for more', async () => {
@@ -60,6 +62,7 @@ test('a ready node that is connected to no server, as after a restore, is evicte
 test('a canceled drain evicts nothing', async () => {
   const { shop } = await withRecord(await Shop.deployed());
   const { id } = shop.node;
+  await shop.server.addNode();
   shop.node.lingers = true;
   shop.before(`PUT /v1/node/${id}/drain`, () =>
     shop.before(`GET /v1/node/${id}`, () =>
@@ -78,7 +81,7 @@ test('volumes and the ingress are named, and are not lost without consent', asyn
   const refused = await shop.run('machine remove 192.0.2.7');
   expect(refused).toMatchObject(refusal('pass -yes'));
   expect(refused.out).toMatch(
-    /loses:\n {2}- the volume "steppe-shop--data" of the namespace "default", in \/srv\/.*\n {2}- the ingress/,
+    /loses:\n {2}- the volume steppe-shop--data in default, which is not restored\n {2}- the ingress/,
   );
   expect(writes(await shop.succeed('machine remove -yes 192.0.2.7'))).toEqual([
     'PUT /v1/node/ID/evict',
@@ -86,11 +89,39 @@ test('volumes and the ingress are named, and are not lost without consent', asyn
   ]);
 });
 
+test('a machine whose work has no other place is refused, and nothing is stopped', async () => {
+  const { shop } = await withRecord(await Shop.deployed({ volumes: { data: '/data' } }));
+  const result = await shop.run('machine remove -yes web');
+  expect(result).toMatchObject(refusal('its work cannot move'));
+  expect(writes(result)).toEqual([]);
+});
+
+test('volumes move with what was written during the first copy, also after an interruption', async () => {
+  const { shop } = await withRecord(await Shop.deployed({ volumes: { data: '/data' } }));
+  const heir = await shop.server.addNode();
+  const [old = ''] = shop.disks.pathsOf('steppe-shop--data');
+  writeFiles(old, { early: '' });
+  let uploads = 0;
+  shop.disks.filter = async function* (chunks, { isUpload }) {
+    uploads += Number(isUpload);
+    if (isUpload && uploads <= 3 && uploads > 1) throw new Error('no space left on device');
+    yield* chunks;
+    if (!isUpload && !shop.disks.isHeld(old)) writeFiles(old, { [`late${uploads > 1 ? 2 : 1}`]: '' });
+  };
+  expect((await shop.run('machine remove -yes web')).error).toContain('no space left');
+  expect([shop.disks.isHeld(old), (await shop.record()).Volumes]).toMatchObject([false, [{ NodeID: shop.node.id }]]);
+
+  await shop.succeed('machine remove -yes web');
+  expect((await shop.record()).Volumes).toMatchObject([{ NodeID: heir.id }]);
+  expect(shop.disks.pathsOf('steppe-shop--data').map((path) => readdirSync(path))).toEqual([['early', 'late1', 'late2']]);
+  expect((await shop.succeed('app status')).out).toMatch(/Health += healthy/);
+});
+
 test('a repeated removal finishes an interrupted one, and an upgrade skips the evicted machine meanwhile', async () => {
   const { shop, logins } = await withRecord(await Shop.create());
   await shop.node.setStatus('down');
   shop.intercept[`PUT /v1/node/${shop.node.id}/evict`] = broken;
-  expect(await shop.run('machine remove web')).toMatchObject(refusal('Repeat this command'));
+  expect(await shop.run('machine remove web')).toMatchObject(refusal('To go on, run'));
   await shop.api.put('/v1/node/{id}/evict', { id: shop.node.id });
   const before = logins();
   expect((await shop.run('machine upgrade')).out).toContain('Skipping birch: it was evicted');

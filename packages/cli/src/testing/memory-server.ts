@@ -79,6 +79,10 @@ export class MemoryServer {
     return this.#services.state;
   }
 
+  get nodes(): readonly SimulatedNode[] {
+    return this.#nodes;
+  }
+
   async start(): Promise<this> {
     await this.agent.start();
     const { url: address } = await MockServer.start(this.agent.requestHandler);

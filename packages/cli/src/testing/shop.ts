@@ -7,11 +7,12 @@ import { SystemClock } from '@steppe/runtime';
 import { JOBS } from '@steppe/state';
 import { createTempDirectory, deferCleanup, MockServer, writeFiles } from '@steppe/testing';
 import type { IncomingMessage, ServerResponse } from 'node:http';
-import { WebSocketServer } from 'ws';
+import { WebSocketServer, type WebSocket } from 'ws';
 import { describeWrite, watchRequest } from './app-writes.js';
 import { MemoryServer } from './memory-server.js';
 import { runInMemory, type CliResult, type ScriptedReply, type SeenRequest } from './scripted-agent.js';
 import type { SimulatedNode } from './simulated-node.js';
+import { VolumeDisks } from './volume-disks.js';
 
 type Strings = Readonly<Record<string, string>>;
 type Mutable<T> = unknown extends T ? T : { -readonly [Key in keyof T]: Mutable<T[Key]> };
@@ -69,10 +70,11 @@ function startServer(): Promise<MemoryServer> {
 
 /** A project named `shop`, and an empty region with one node. A new one takes the region from the last. */
 export class Shop {
-  /** The words of the last command that has run in a task. */
-  lastCommand: readonly string[] = [];
-  /** With this, such a command reads all its input, and prints only this. */
-  outputAfterInput: string | undefined;
+  /** Runs the commands in tasks. By default, each prints the URL that has started it, and exits with 3. */
+  execute = (socket: WebSocket, url: URL): void => {
+    const data = btoa(decodeURIComponent(url.pathname + url.search));
+    socket.send(JSON.stringify({ stdout: { data }, exited: true, result: { exit_code: 3 } }));
+  };
   readonly directory = createTempDirectory();
   readonly environment: Record<string, string | undefined>;
   /** By method and path, such as `GET /v1/jobs`, or `*` for all others. */
@@ -81,6 +83,7 @@ export class Shop {
   /** Has a management token, and is not intercepted. */
   readonly api: ApiClient;
   readonly node: SimulatedNode;
+  readonly disks: VolumeDisks;
   address = '';
   /** The changes that the last command has made. */
   changes: string[] = [];
@@ -99,16 +102,10 @@ export class Shop {
         }),
     );
     shop.address = front.url;
-    // A command that runs in a task prints the URL that has started it, and exits with 3.
     const verifyClient = (): boolean => shop.node.allowsExec;
-    new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) => {
-      shop.lastCommand = JSON.parse(new URL(url, front.url).searchParams.get('command') ?? '[]');
-      const exit = (text: string): void =>
-        socket.send(JSON.stringify({ stdout: { data: btoa(text) }, exited: true, result: { exit_code: 3 } }));
-      const { outputAfterInput: output } = shop;
-      if (output === undefined) exit(decodeURIComponent(url));
-      else socket.on('message', (data: Buffer) => void (data.includes('"close"') && exit(output)));
-    });
+    new WebSocketServer({ server: front.raw, verifyClient }).on('connection', (socket, { url = '' }) =>
+      shop.execute(socket, new URL(url, front.url)),
+    );
     return shop.write({ 'server.js': '' }).configure(settings, manifest);
   }
 
@@ -123,6 +120,7 @@ export class Shop {
     this.server = server;
     this.api = server.api;
     this.node = node;
+    this.disks = new VolumeDisks(server);
     // Without a mirror of its own, a command could download Node.js.
     this.environment = { NOMAD_TOKEN: server.token, STEPPE_NODE_MIRROR: this.directory };
   }
@@ -230,9 +228,9 @@ export class Shop {
   }
 
   /** Creates a volume behind the back of the app. @returns its ID */
-  async addVolume(Name: string, { id: NodeID } = this.node, Namespace = 'default'): Promise<string> {
+  async addVolume(Name: string, { id: NodeID } = this.node, Namespace = 'default', Parameters: Strings = {}): Promise<string> {
     const capability = { AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
-    const Volume = { Name, NodeID, Namespace, RequestedCapabilities: [capability] };
+    const Volume = { Name, NodeID, Namespace, Parameters, RequestedCapabilities: [capability] };
     return (await this.api.put('/v1/volume/host/create', { namespace: Namespace }, { Volume })).Volume.ID;
   }
 
@@ -284,6 +282,7 @@ export class Shop {
   }
 
   async #serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    if (request.url?.startsWith('/v1/client/volume/') === true) return this.disks.serve(request, response);
     const seen = watchRequest(request);
     const { method, path, query } = seen;
     this.#requests.push(seen);

@@ -68,6 +68,7 @@ export class SimulatedNode {
   readonly #services: NodeServices;
   #attributes: Attributes = ATTRIBUTES;
   #ip = '192.0.2.7';
+  #isHeld = (_id: string): boolean => false;
 
   constructor(services: NodeServices) {
     this.#services = services;
@@ -79,6 +80,12 @@ export class SimulatedNode {
     this.#ip = ip;
     await this.#services.nodes.register(this.#describe(), this.#credentials.secret);
     await this.setStatus('ready');
+  }
+
+  /** Stops offering the volumes that are held, by their IDs. */
+  async withhold(isHeld: (id: string) => boolean): Promise<void> {
+    this.#isHeld = isHeld;
+    if (this.#services.state.snapshot().get(NODES, this.id)?.status === 'ready') await this.register();
   }
 
   async setStatus(status: 'ready' | 'down' | 'disconnected'): Promise<void> {
@@ -157,7 +164,7 @@ export class SimulatedNode {
     );
     const driver = { attributes, detected: true, healthy: true, healthDescription: '', updateTimeMs: 0 };
     const offered = this.#volumes()
-      .filter(({ step }) => step !== 'delete')
+      .filter(({ id, step }) => step !== 'delete' && !this.#isHeld(id))
       .map(({ id, name, namespace, requestedCapabilities }) => {
         return [
           name,

@@ -3,7 +3,7 @@
  * @packageDocumentation
  */
 export { isPrivateDirReserved, reservePrivateDir } from '../alloc-fs/private-dir.js';
-export { ifPresent } from '../alloc-fs/directory.js';
+export { Directory, ifPresent } from '../alloc-fs/directory.js';
 export { moveContents, repairContents, repairEntry } from '../alloc-fs/move-tree.js';
 export { OWN_FOLDER, placementsDirectory, PRIVATE_DIR, privateDirectory, SHARED_DIR } from '../alloc-fs/records.js';
 export { AllocReporter } from '../alloc/alloc-reporter.js';
@@ -60,4 +60,5 @@ export { TASK_EVENTS } from '../task-events.js';
 export { decodeAllocRecord } from '../alloc/stored-alloc-record.js';
 export { unresolvedInConfig, unresolvedInText } from '../interpolation/references.js';
 export { DEFAULT_ALLOWED } from '../interpolation/host-environment.js';
+export { VolumeHolds } from '../volumes/transfer/volume-holds.js';
 export { VolumeTransfers, type LocalVolume } from '../volumes/transfer/volume-transfers.js';

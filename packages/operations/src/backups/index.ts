@@ -21,7 +21,6 @@ export { writeBackup } from './file/write-backup.js';
 export type { InstallSession } from '../install-session.js';
 export { installBackups, renewBackups } from './install-backups.js';
 export { createJobToken, deleteJobTokens, listJobTokens } from './job-tokens.js';
-export { backUpTargets } from './job/back-up-targets.js';
 export { BackupRun } from './job/backup-run.js';
 export { runBackupsTask } from './job/backups-task.js';
 export type { Connect } from './job/find-server.js';

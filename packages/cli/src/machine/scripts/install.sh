@@ -145,6 +145,18 @@ run_steppe() {
   printf '%s\n' "$input" | "$program" "$@" 9>&-
 }
 
+# CONFIGURATION. The server founds the etcd of its region, and then must never found another.
+use_etcd() {
+  lock
+  grep -q '^ *engine *=' "$1" || sed -i 's/^  state {$/&\n    engine = "etcd"/' "$1"
+  grep -q '^ *engine *= *"etcd"' "$1" || { echo "Set engine = \"etcd\" in the state block of $1."; exit 1; }
+  sync -f "$1"
+  cd /
+  systemctl restart steppe.service 9>&-
+  "$PROGRAMS/current/run" start 9>&-
+  sed -i '/^  # The only server of its region\.$/d; /^  bootstrap_expect = 1$/d' "$1"
+}
+
 # PATH SIZE DIGEST. Reads exactly SIZE bytes of a program.
 put_program() {
   program=$(mktemp "$PROGRAMS/staged.XXXXXX")

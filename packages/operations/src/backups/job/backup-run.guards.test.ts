@@ -11,7 +11,6 @@ import type { RunDeps } from './run-deps.js';
 
 // This copy of the run takes the results of its steps from the scene.
 const STEPS = {
-  './back-up-region.js': { backUpRegion: ({ scene }: SceneDeps) => scene.backUpRegion() },
   './prepare-targets.js': { prepareTargets: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf) },
   '../traefik-copy.js': { saveTraefik: async () => undefined },
   './back-up-targets.js': {
@@ -97,7 +96,7 @@ async function runBackup(changes: Partial<Scene> = {}) {
     log: () => undefined,
     warn: () => undefined,
     signal: new AbortController().signal,
-  } as unknown as RunDeps).run();
+  } as unknown as RunDeps, scene.backUpRegion as never).run();
   return { isSuccess, events, started, region: recordOf(REGION_RECORD), recordOf };
 }
 

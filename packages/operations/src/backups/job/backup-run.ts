@@ -31,13 +31,15 @@ const TRAEFIK_TIMEOUT_MS = 900_000;
 export class BackupRun {
   readonly #deps: RunDeps;
   readonly #client: ApiClient;
+  readonly #saveRegion: typeof backUpRegion;
   /** The first failure that concerns more than a single app. */
   #failure: { readonly kind: FailureKind; readonly text: string } | undefined;
   #hasFailedTarget = false;
   /** While the repository is corrupt, a new backup counts only if it can be read back. */
   #isCorrupt = false;
 
-  constructor(deps: RunDeps) {
+  constructor(deps: RunDeps, saveRegion: typeof backUpRegion = backUpRegion) {
+    this.#saveRegion = saveRegion;
     this.#deps = { ...deps, open: (signal) => deps.open(signal, this.#isCorrupt) };
     this.#client = deps.local(BACKUPS_JOB.namespace);
   }
@@ -127,7 +129,7 @@ export class BackupRun {
   /** Resolves to whether the repository now has a backup of the region with all of its uploads. */
   async #backUpRegion(): Promise<boolean> {
     try {
-      const { createdMs, missingUploads } = await backUpRegion(this.#deps);
+      const { createdMs, missingUploads } = await this.#saveRegion(this.#deps);
       await this.#recordRegion({ goodMs: createdMs });
       this.#deps.log('Backed up the region.');
       const [lost] = missingUploads;

@@ -1,0 +1,5 @@
+name = "redis"
+type = "host"
+parameters {
+  uid = "65534" # The tasks run as nobody.
+}
