@@ -1,17 +1,19 @@
-import { JOBS, type SnapshotSummary, type StateReader } from '@steppe/state';
+import { JOBS, type SigningKey, type SnapshotSummary } from '@steppe/state';
 import {
   ACL_TOKENS,
   CSI_VOLUMES,
-  loadSnapshot,
   NODES,
+  scanSnapshot,
+  SIGNING_KEYS,
+  uploadKey,
   UPLOADS,
   variableKey,
   VARIABLES,
   type VariableRow,
 } from '@steppe/state/internal';
 import { isSteppeError, type Secret } from '@steppe/values';
-import { isInUse, type Upload } from '../uploads/upload-rows.js';
-import { openItems } from '../variables/items-cipher.js';
+import { uploadUses, type Upload } from '../uploads/upload-rows.js';
+import { openItemsWith } from '../variables/items-cipher.js';
 
 export interface VerifiedSnapshot {
   readonly summary: SnapshotSummary;
@@ -26,34 +28,60 @@ export interface VerifiedSnapshot {
 }
 
 /**
- * Decodes all rows of a snapshot, and decrypts its root keys and variables.
+ * Decodes all rows of a snapshot, and decrypts its root keys and variables. It keeps no row that a team can make large.
+ * @param open - reads the snapshot from its start
  * @throws STATE_SNAPSHOT_INVALID; STATE_ROW_INVALID, also for a wrong state secret
  */
 export async function verifySnapshot(
-  input: AsyncIterable<Uint8Array>,
+  open: () => AsyncIterable<Uint8Array>,
   secret: Secret | undefined,
 ): Promise<VerifiedSnapshot> {
-  const { summary, state } = await loadSnapshot(input, secret);
-  const variables = state.rows(VARIABLES);
+  const rootKeys = new Map<string, SigningKey>();
+  const verified = await scan(open(), secret, rootKeys);
+  // Snapshots of earlier releases have the root keys after the variables, which only a second pass can decrypt.
+  return verified.unreadableVariables.length === 0 ? verified : scan(open(), secret, rootKeys);
+}
+
+/** @param rootKeys - the root keys by ID, to which those of the snapshot are added */
+async function scan(
+  input: AsyncIterable<Uint8Array>,
+  secret: Secret | undefined,
+  rootKeys: Map<string, SigningKey>,
+): Promise<VerifiedSnapshot> {
+  const counts = { jobs: 0, nodes: 0, variables: 0 };
+  const unreadableVariables: string[] = [];
+  const uploads: Upload[] = [];
+  const uses = new Set<string>();
+  let hasCsiVolumes = false;
+  let oldest: { readonly createIndex: number; readonly secretId: Secret } | undefined;
+  const summary = await scanSnapshot(input, secret, (batch) => {
+    counts.jobs += batch.count(JOBS);
+    counts.nodes += batch.count(NODES);
+    counts.variables += batch.count(VARIABLES);
+    hasCsiVolumes ||= batch.count(CSI_VOLUMES) > 0;
+    for (const key of batch.rows(SIGNING_KEYS)) rootKeys.set(key.id, key);
+    for (const row of batch.rows(VARIABLES))
+      if (!isReadable(rootKeys.get(row.keyId), row)) unreadableVariables.push(variableKey(row));
+    for (const upload of batch.rows(UPLOADS)) uploads.push(upload);
+    for (const use of uploadUses(batch)) uses.add(use);
+    for (const token of batch.rows(ACL_TOKENS)) {
+      const isLasting = token.type === 'management' && token.expirationTimeNs === undefined;
+      if (isLasting && token.createIndex < (oldest?.createIndex ?? Infinity)) oldest = token;
+    }
+  });
   return {
     summary,
-    counts: {
-      jobs: state.count(JOBS),
-      nodes: state.count(NODES),
-      variables: variables.length,
-    },
-    hasCsiVolumes: state.count(CSI_VOLUMES) > 0,
-    unreadableVariables: variables.filter((row) => !isReadable(state, row)).map(variableKey),
-    uploads: state.rows(UPLOADS).filter((row) => isInUse(state, row)),
-    managementToken: [...state.ordered(ACL_TOKENS, 'created')].find(
-      ({ type, expirationTimeNs }) => type === 'management' && expirationTimeNs === undefined,
-    )?.secretId,
+    counts,
+    hasCsiVolumes,
+    unreadableVariables,
+    uploads: uploads.filter((upload) => uses.has(uploadKey(upload)) || uses.has(upload.namespace)),
+    managementToken: oldest?.secretId,
   };
 }
 
-function isReadable(state: StateReader, row: VariableRow): boolean {
+function isReadable(key: SigningKey | undefined, row: VariableRow): boolean {
   try {
-    openItems(state, row);
+    openItemsWith(key, row);
     return true;
   } catch (error) {
     if (isSteppeError(error, 'VARIABLE_UNREADABLE')) return false;

@@ -1,6 +1,6 @@
 import type { Allocation, Job } from '@steppe/domain';
 import { isClientTerminal, uploadDigestsOf } from '@steppe/domain/internal';
-import { JOB_VERSIONS, type StateReader, type StateTransaction } from '@steppe/state';
+import { JOB_VERSIONS, type RowIndexes, type StateReader, type StateTransaction, type Table } from '@steppe/state';
 import { APP_CONTENTS, jobKey, uploadKey, UPLOADS, type UploadRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import { regionError } from '../errors.js';
@@ -27,6 +27,18 @@ export function isInUse(reader: StateReader, upload: Upload): boolean {
   const [version] = versionsWith(reader, upload);
   const unreadable = [JOB_VERSIONS, APP_CONTENTS].flatMap((table) => [...reader.unreadable(table).keys()]);
   return version !== undefined || unreadable.some((key) => key.startsWith(`${upload.namespace}/`));
+}
+
+/**
+ * What {@link isInUse} finds, for a caller that cannot keep the state: the keys of the uploads that job versions name,
+ * and the namespaces that have an unreadable version.
+ */
+export function uploadUses(reader: StateReader): readonly string[] {
+  const usesIn = <Row extends RowIndexes>(table: Table<Row>): readonly string[] => [
+    ...reader.rows(table).flatMap((row) => table.indexes['upload']?.values(row) ?? []),
+    ...Array.from(reader.unreadable(table).keys(), (key) => key.slice(0, key.indexOf('/'))),
+  ];
+  return [...usesIn(JOB_VERSIONS), ...usesIn(APP_CONTENTS)];
 }
 
 /** The keys of the uploads that an allocation still needs when it is purged. */

@@ -10,6 +10,8 @@ const KEY_BYTES = 32;
 const NONCE_BYTES = 12;
 const TAG_BYTES = 16;
 
+type SealedItems = Pick<VariableRow, 'path' | 'keyId' | 'sealed'>;
+
 /** Derived keys are cached, because the keys of a row never change. */
 const derived = new WeakMap<Secret, Buffer>();
 
@@ -30,12 +32,12 @@ export function sealItems(key: SigningKey, items: VariableItems): Pick<VariableR
 }
 
 /** Decrypts the items of a variable. @throws VARIABLE_UNREADABLE */
-export function openItems(
-  reader: StateReader,
-  { path, keyId, sealed }: Pick<VariableRow, 'path' | 'keyId' | 'sealed'>,
-): VariableItems {
+export const openItems = (reader: StateReader, row: SealedItems): VariableItems =>
+  openItemsWith(reader.get(SIGNING_KEYS, row.keyId), row);
+
+/** Decrypts the items of a variable with the root key that it names. @throws VARIABLE_UNREADABLE */
+export function openItemsWith(key: SigningKey | undefined, { path, keyId, sealed }: SealedItems): VariableItems {
   if (sealed === '') throw regionError('VARIABLE_UNREADABLE', path, 'its stored row cannot be read');
-  const key = reader.get(SIGNING_KEYS, keyId);
   if (key === undefined) throw regionError('VARIABLE_UNREADABLE', path, `its root key ${keyId} is missing`);
   const bytes = Buffer.from(sealed, 'base64');
   const end = bytes.length - TAG_BYTES;

@@ -24,7 +24,7 @@ export { REGION_IDENTITY, REGION_IDENTITY_KEY } from '../tables/region-identity.
 export type { RestartSlot } from '../tables/restart-slots.js';
 export { RESTART_SLOTS } from '../tables/restart-slots.js';
 export { protectedSigningKeys } from '../tables/protected-signing-keys.js';
-export { loadSnapshot } from '../snapshot/load-snapshot.js';
+export { scanSnapshot } from '../snapshot/scan-snapshot.js';
 export { mutationBytes } from '../change/commit.js';
 export { creationOrder, listSteps, modificationOrder, pageSteps, writtenIndex } from '../query/list.js';
 export { parseFilter } from '../query/filter-parser.js';

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { parseRecord, SnapshotContent } from './snapshot-content.js';
+import { parseRecord, SnapshotContent, type BatchSink } from './snapshot-content.js';
 import { snapshotInvalid } from './snapshot-invalid.js';
 
 const VERSION = 1;
@@ -13,7 +13,7 @@ const NEWLINE = 10;
  * contains the checksum of all others.
  * @throws STATE_SNAPSHOT_INVALID
  */
-export async function readFirstFormat(input: AsyncIterable<Uint8Array>) {
+export async function readFirstFormat(input: AsyncIterable<Uint8Array>, sink?: BatchSink) {
   const hash = createHash('sha256');
   let bytes = 0;
   let content: SnapshotContent | undefined;
@@ -23,8 +23,8 @@ export async function readFirstFormat(input: AsyncIterable<Uint8Array>) {
     const size = line.length + 1;
     bytes += size;
     const record = parseRecord(line);
-    if (content === undefined) content = new SnapshotContent(record, VERSION);
-    else if (Array.isArray(record)) content.add(record, size);
+    if (content === undefined) content = new SnapshotContent(record, VERSION, sink);
+    else if (Array.isArray(record)) await content.add(record, size);
     else {
       sha256 = hash.copy().digest('hex');
       if ((record as { sha256?: unknown }).sha256 !== sha256) throw snapshotInvalid('the checksum does not match');
@@ -32,7 +32,7 @@ export async function readFirstFormat(input: AsyncIterable<Uint8Array>) {
     hash.update(line).update('\n');
   }
   if (content === undefined || sha256 === undefined) throw snapshotInvalid('it is truncated');
-  return { image: content.image(), summary: content.summary({ id: sha256, bytes, sha256 }) };
+  return { image: content.finish(), summary: content.summary({ id: sha256, bytes, sha256 }) };
 }
 
 /**

@@ -30,38 +30,57 @@ export type RowRecord = readonly [
 
 export const FORMAT = 'steppe-snapshot';
 
+/** Takes over the rows that have been read since its last call, so that the reader need not keep them. */
+export type BatchSink = (batch: StateImage) => Promise<void>;
+
+/** A batch ends with the row that takes it to this size in the snapshot. */
+const BATCH_BYTES = 256 * 1_024;
+
 /** The records of a snapshot, checked and collected while it is read. */
 export class SnapshotContent {
   readonly header: SnapshotHeader;
+  readonly #sink: BatchSink | undefined;
   readonly #rows: readonly StoredRow[][];
+  readonly #tableRows: number[];
   readonly #tableBytes: number[];
+  #batchBytes = 0;
 
   /** @param first - the first record @param version - the expected version @throws STATE_SNAPSHOT_INVALID */
-  constructor(first: object, version: number) {
+  constructor(first: object, version: number, sink: BatchSink | undefined) {
     this.header = checkedHeader(first, version);
+    this.#sink = sink;
+    this.#tableRows = this.header.tables.map(() => 0);
     this.#rows = this.header.tables.map(() => []);
     this.#tableBytes = this.header.tables.map(() => 0);
   }
 
   /** @param bytes - size of the record in the snapshot @throws STATE_SNAPSHOT_INVALID */
-  add(record: object, bytes: number): void {
+  async add(record: object, bytes: number): Promise<void> {
     const [table, row] = checkedRow(record);
     const rows = this.#rows[table];
     if (rows === undefined) throw snapshotInvalid('a row refers to an unknown table');
     rows.push(row);
     this.#tableBytes[table] = (this.#tableBytes[table] ?? 0) + bytes;
+    this.#tableRows[table] = (this.#tableRows[table] ?? 0) + 1;
+    this.#batchBytes += bytes;
+    if (this.#sink !== undefined && this.#batchBytes >= BATCH_BYTES) await this.#sink(this.#takeRows());
   }
 
-  /** @throws STATE_SNAPSHOT_INVALID if rows are missing */
-  image(): StateImage {
-    const { index, tables } = this.header;
-    if (tables.some((table, i) => this.#rows[i]?.length !== table.rows)) throw snapshotInvalid('rows are missing');
-    const images = tables.map((table, i) => [table.name, { index: table.index, rows: this.#rows[i] ?? [] }] as const);
-    return { index, tables: new Map(images) };
+  /** Returns the rows that no sink has taken. @throws STATE_SNAPSHOT_INVALID if rows are missing */
+  finish(): StateImage {
+    if (this.header.tables.some(({ rows }, i) => this.#tableRows[i] !== rows)) throw snapshotInvalid('rows are missing');
+    return this.#takeRows();
   }
 
   summary(file: Pick<SnapshotSummary, 'id' | 'bytes' | 'sha256'>): SnapshotSummary {
     return summaryOf(this.header, this.#tableBytes, file);
+  }
+
+  #takeRows(): StateImage {
+    const { index, tables } = this.header;
+    this.#batchBytes = 0;
+    const images = tables.map((table, i) => [table.name, { index: table.index, rows: this.#rows[i]?.splice(0) ?? [] }] as const);
+    return { index, tables: new Map(images) };
   }
 }
 

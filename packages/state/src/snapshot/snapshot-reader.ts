@@ -3,7 +3,7 @@ import type { StateImage } from '../change/commit.js';
 import { isArchive, META_FILE, readArchive, STATE_FILE, SUMS_FILE } from './archive.js';
 import { readFirstFormat } from './first-format.js';
 import { readFrames } from './record-frames.js';
-import { parseRecord, SnapshotContent } from './snapshot-content.js';
+import { parseRecord, SnapshotContent, type BatchSink } from './snapshot-content.js';
 import { snapshotInvalid } from './snapshot-invalid.js';
 import { VERSION } from './snapshot-writer.js';
 import type { SnapshotSummary } from './snapshot-summary.js';
@@ -13,8 +13,12 @@ interface ReadSnapshot {
   readonly summary: SnapshotSummary;
 }
 
-/** Reads a snapshot of any version and verifies it. @throws STATE_SNAPSHOT_INVALID */
-export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot> {
+/**
+ * Reads a snapshot of any version and verifies it.
+ * @param sink - receives the rows in batches; the returned image then has only the last batch
+ * @throws STATE_SNAPSHOT_INVALID
+ */
+export async function readSnapshot(input: AsyncIterable<Uint8Array>, sink?: BatchSink): Promise<ReadSnapshot> {
   const chunks = input[Symbol.asyncIterator]();
   let start: Uint8Array = Buffer.alloc(0);
   while (start.length < 2) {
@@ -27,14 +31,14 @@ export async function readSnapshot(input: AsyncIterable<Uint8Array>): Promise<Re
     yield* { [Symbol.asyncIterator]: () => chunks };
   }
   try {
-    return await (isArchive(start) ? readFiles(all()) : readFirstFormat(all()));
+    return await (isArchive(start) ? readFiles(all(), sink) : readFirstFormat(all(), sink));
   } finally {
     // Not awaited, because the unread rest of the input may never end.
     chunks.return?.().catch(() => undefined);
   }
 }
 
-async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot> {
+async function readFiles(input: AsyncIterable<Uint8Array>, sink?: BatchSink): Promise<ReadSnapshot> {
   const found = new Map<string, string>();
   let id = '';
   let sums = '';
@@ -50,7 +54,7 @@ async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot
         yield chunk;
       }
     }
-    if (name === STATE_FILE) content = await readRecords(seen());
+    if (name === STATE_FILE) content = await readRecords(seen(), sink);
     else if (name === META_FILE) id = String((parseRecord(await readAll(seen())) as { ID?: unknown }).ID);
     else if (name === SUMS_FILE) sums = (await readAll(seen())).toString('utf8');
     else throw snapshotInvalid(`it contains an unknown file, ${JSON.stringify(name)}`);
@@ -61,15 +65,15 @@ async function readFiles(input: AsyncIterable<Uint8Array>): Promise<ReadSnapshot
   for (const name of [META_FILE, STATE_FILE]) {
     if (!sums.split('\n').includes(`${found.get(name)}  ${name}`)) throw snapshotInvalid('the checksum does not match');
   }
-  return { image: content.image(), summary: content.summary({ id, bytes, sha256: found.get(STATE_FILE) ?? '' }) };
+  return { image: content.finish(), summary: content.summary({ id, bytes, sha256: found.get(STATE_FILE) ?? '' }) };
 }
 
-async function readRecords(file: AsyncIterable<Uint8Array>): Promise<SnapshotContent | undefined> {
+async function readRecords(file: AsyncIterable<Uint8Array>, sink?: BatchSink): Promise<SnapshotContent | undefined> {
   let content: SnapshotContent | undefined;
   for await (const { text, bytes } of readFrames(file)) {
     const record = parseRecord(text);
-    if (content === undefined) content = new SnapshotContent(record, VERSION);
-    else content.add(record, bytes);
+    if (content === undefined) content = new SnapshotContent(record, VERSION, sink);
+    else await content.add(record, bytes);
   }
   return content;
 }

@@ -4,6 +4,8 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { storedRows } from '../store/state-image.js';
 import type { StateSnapshot } from '../store/state-snapshot.js';
 import { snapshotName } from '../store/stored-names.js';
+import type { TableData } from '../table/table-data.js';
+import { SIGNING_KEYS } from '../tables/signing-keys.js';
 import { META_FILE, spool, STATE_FILE, SUMS_FILE, writeArchive } from './archive.js';
 import { encodeFrame, FILE_START } from './record-frames.js';
 import { FORMAT, summaryOf, type RowRecord, type SnapshotHeader } from './snapshot-content.js';
@@ -54,7 +56,7 @@ export async function writeSnapshot(
   out: Writable,
   { signal, made }: SnapshotOptions,
 ): Promise<SnapshotSummary> {
-  const tables = Array.from(state.tables(), ({ table, index, storedSize }) => ({
+  const tables = tablesOf(state).map(({ table, index, storedSize }) => ({
     name: snapshotName(table, state),
     index,
     rows: storedSize,
@@ -90,10 +92,16 @@ export async function writeSnapshot(
   return summaryOf(header, tableBytes, { id, bytes, sha256 });
 }
 
+/** The root keys come first, so that a backup can decrypt each variable while it streams past. */
+function tablesOf(state: StateSnapshot): readonly TableData[] {
+  const rank = ({ table }: TableData): number => (table.name === SIGNING_KEYS.name ? 0 : 1);
+  return [...state.tables()].toSorted((a, b) => rank(a) - rank(b));
+}
+
 function* partsOf(header: SnapshotHeader, state: StateSnapshot): Generator<Part> {
   const first = encodeFrame(METADATA_TYPE, JSON.stringify(header));
   yield { table: undefined, piece: Buffer.concat([FILE_START, first]) };
-  for (const [table, data] of Array.from(state.tables()).entries()) {
+  for (const [table, data] of tablesOf(state).entries()) {
     const type = recordTypeOf(snapshotName(data.table, state));
     let frames: Buffer[] = [];
     let length = 0;

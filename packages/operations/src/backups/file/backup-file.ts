@@ -2,7 +2,7 @@ import { decodeJson } from '@steppe/domain/decoding/internal';
 import { ChunkReader, verifyDigest } from '@steppe/runtime/internal';
 import type { BackedUpUpload } from '@steppe/setup/internal';
 import { fileProblem } from '@steppe/values/internal';
-import { Decrypter, Encrypter } from 'age-encryption';
+import { Decrypter, Encrypter, type Identity, type Recipient } from 'age-encryption';
 import { createReadStream } from 'node:fs';
 import * as v from 'valibot';
 
@@ -14,8 +14,8 @@ const AGE_MAGIC = 'age-encryption.org/v1\n';
 export interface BackupFile {
   /** The reply of `/v1/operator/backup/keys`. */
   readonly keys: unknown;
-  readonly snapshot: Buffer;
-  /** The uploads share one stream, so the content of each must be read before the next is requested. */
+  readonly snapshot: AsyncIterable<Uint8Array>;
+  /** The snapshot and the uploads share one stream, so each must be read to its end before the next is requested. */
   readonly uploads?: AsyncIterable<BackedUpUpload> | undefined;
 }
 
@@ -27,17 +27,17 @@ const FORMATS = { withoutUploads: 1, withUploads: 2 } as const;
  * after a line of its own. Without uploads, format 1 is written, which older versions read.
  */
 export async function* encryptBackup(
-  { keys, snapshot, uploads }: BackupFile,
-  passphrase: string,
+  { keys, snapshot, snapshotSize, uploads }: BackupFile & { readonly snapshotSize: number },
+  recipient: Recipient,
 ): AsyncGenerator<Uint8Array> {
   const encrypter = new Encrypter();
-  encrypter.setPassphrase(passphrase);
+  encrypter.addRecipient(recipient);
   const line = (value: object): Buffer => Buffer.from(`${JSON.stringify(value)}\n`);
   async function* plaintext(): AsyncGenerator<Uint8Array> {
     yield uploads === undefined
       ? line({ SteppeBackup: FORMATS.withoutUploads, Keys: keys })
-      : line({ SteppeBackup: FORMATS.withUploads, Keys: keys, SnapshotSize: snapshot.length });
-    yield snapshot;
+      : line({ SteppeBackup: FORMATS.withUploads, Keys: keys, SnapshotSize: snapshotSize });
+    yield* snapshot;
     for await (const { namespace, digest, size, content } of uploads ?? []) {
       yield line({ Namespace: namespace, Digest: digest, Size: size });
       yield* content;
@@ -46,19 +46,19 @@ export async function* encryptBackup(
   yield* await encrypter.encrypt(ReadableStream.from(plaintext()));
 }
 
-/** Decrypts a backup. It holds the snapshot in memory, and streams the uploads while `use` runs. */
+/** Decrypts a backup. It streams the snapshot and the uploads while `use` runs. */
 export async function withBackupFile<T>(
   file: string,
-  passphrase: string,
+  identity: Identity,
   use: (backup: BackupFile) => Promise<T>,
 ): Promise<T> {
-  const plaintext = decryptFile(file, passphrase);
+  const plaintext = decryptFile(file, identity);
   try {
     const reader = new ChunkReader(plaintext, incomplete);
     const header = decodeJson(HEADER, (await reader.readLine()) ?? '', { subject: 'its header' });
     if (!Object.values(FORMATS).some((format) => format === header.SteppeBackup))
       throw new Error('it needs a newer version of Steppe');
-    const snapshot = await reader.readAtMost(header.SnapshotSize ?? Infinity);
+    const snapshot = header.SnapshotSize === undefined ? reader.streamRest() : reader.stream(header.SnapshotSize);
     return await use({ keys: header.Keys, snapshot, uploads: readUploads(reader) });
   } finally {
     await plaintext.return(undefined);
@@ -74,7 +74,7 @@ async function* readUploads(reader: ChunkReader): AsyncGenerator<BackedUpUpload>
   }
 }
 
-async function* decryptFile(file: string, passphrase: string): AsyncGenerator<Buffer> {
+async function* decryptFile(file: string, identity: Identity): AsyncGenerator<Buffer> {
   const input = createReadStream(file);
   try {
     const reader = new ChunkReader(input[Symbol.asyncIterator](), incomplete);
@@ -83,15 +83,15 @@ async function* decryptFile(file: string, passphrase: string): AsyncGenerator<Bu
     });
     if (magic.toString('latin1') !== AGE_MAGIC) throw new Error('it is not from `steppe backup`');
     reader.unread(magic);
-    yield* decrypt(reader.streamRest(), passphrase);
+    yield* decrypt(reader.streamRest(), identity);
   } finally {
     input.destroy();
   }
 }
 
-async function* decrypt(encrypted: AsyncIterable<Uint8Array>, passphrase: string): AsyncGenerator<Buffer> {
+async function* decrypt(encrypted: AsyncIterable<Uint8Array>, identity: Identity): AsyncGenerator<Buffer> {
   const decrypter = new Decrypter();
-  decrypter.addPassphrase(passphrase);
+  decrypter.addIdentity(identity);
   try {
     for await (const { buffer, byteOffset, byteLength } of await decrypter.decrypt(ReadableStream.from(encrypted)))
       yield Buffer.from(buffer, byteOffset, byteLength);

@@ -1,18 +1,28 @@
-import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { expect, jest, test } from '@jest/globals';
 import { UnexpectedResponse, type ApiClient } from '@steppe/api';
 import { createTempDirectory, importWithMocks, writeFiles } from '@steppe/testing';
-import { Encrypter } from 'age-encryption';
+import type { Recipient } from 'age-encryption';
 import { createHash } from 'node:crypto';
 import { readdirSync, readFileSync, statSync, truncateSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { Readable } from 'node:stream';
-import { withBackupFile, type BackupFile } from './backup-file.js';
+import { text as readText } from 'node:stream/consumers';
+import { withBackupFile } from './backup-file.js';
+import { PassphraseKey } from './passphrase-key.js';
 import { verifyUploads } from './verify-backup.js';
 import type * as original from './write-backup.js';
 
+/** The real work factor takes half a second for each file. */
+class CheapKey extends PassphraseKey {
+  override deriveRecipient(): Promise<Recipient> {
+    return super.deriveRecipient(2);
+  }
+}
+
 // In this copy, the reply with the keys also stands for the verified state.
 const { writeBackup } = await importWithMocks<typeof original>(jest, new URL('write-backup.ts', import.meta.url), {
-  './verify-backup.js': { verifyUploads, verifyState: async ({ keys }: BackupFile) => keys },
+  './verify-backup.js': { verifyUploads, verifyState: async (keys: unknown) => keys },
+  './passphrase-key.js': { PassphraseKey: CheapKey },
 });
 
 const uploadOf = (text: string) => ({
@@ -36,21 +46,11 @@ function startBackup(first: string | Error, region = '') {
   return { file, result: writeBackup(file, 'passphrase', { connect: () => client, region }) };
 }
 
-// The real work factor takes a second for each file.
-beforeEach(() => {
-  const spy = jest.spyOn(Encrypter.prototype, 'setPassphrase').mockImplementation(function (this: Encrypter, text) {
-    spy.mockRestore();
-    this.setScryptWorkFactor(2);
-    this.setPassphrase(text);
-  });
-});
-afterEach(() => void jest.restoreAllMocks());
-
 test('a backup with all uploads replaces the earlier one, and opens only whole and with its passphrase', async () => {
   const { file, result } = startBackup('first', 'eu');
   const summary = await result;
   const read = (passphrase: string) =>
-    withBackupFile(file, passphrase, async (backup) => [String(backup.snapshot), await verifyUploads(backup, summary)]);
+    withBackupFile(file, new PassphraseKey(passphrase), async (backup) => [await readText(backup.snapshot), await verifyUploads(backup, summary)]);
   expect(await read('passphrase')).toMatchObject(['snapshot', { missingUploads: [] }]);
   expect(readdirSync(dirname(file))).toEqual(['backup']);
   await expect(read('another')).rejects.toThrow('the passphrase is wrong');

@@ -3,12 +3,17 @@ import { sendSteppeOnly } from '@steppe/api/internal';
 import type { Upload } from '@steppe/region/internal';
 import { renameDurably, replaceFile } from '@steppe/runtime/internal';
 import type { BackedUpUpload } from '@steppe/setup/internal';
+import { createHash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
-import { buffer } from 'node:stream/consumers';
 import { encryptBackup, withBackupFile } from './backup-file.js';
+import { PassphraseKey } from './passphrase-key.js';
+import { withSpool } from './spool.js';
 import { verifyState, verifyUploads, type BackupSummary } from './verify-backup.js';
 
-/** Writes a backup of the region. The file gets its final name only after it has been read back and verified. */
+/**
+ * Writes a backup of the region, with memory that does not grow with the size of its jobs. The file gets its final name
+ * only after it has been read back and verified.
+ */
 export async function writeBackup(
   file: string,
   passphrase: string,
@@ -18,14 +23,22 @@ export async function writeBackup(
   const keys = await sendSteppeOnly('backups', () => client.post('/v1/operator/backup/keys'));
   if (region !== '' && region !== keys.Region)
     throw new Error(`this server has the keys of the region ${keys.Region}; pass a server of ${region} as -address`);
-  const snapshot = await buffer((await client.download('/v1/operator/snapshot')).body);
-  const state = await verifyState({ keys, snapshot });
-  const uploads = state.uploads.length === 0 ? undefined : downloadUploads(state.uploads, connect());
+  const key = new PassphraseKey(passphrase);
   const unverified = `${file}.unverified`;
   try {
-    await replaceFile(unverified, encryptBackup({ keys, snapshot, uploads }, passphrase));
-    const made = await withBackupFile(unverified, passphrase, (written) => {
-      if (!written.snapshot.equals(snapshot)) throw new Error('the file differs from what was written');
+    // The derivation takes 256 MiB, so it runs while the server prepares the snapshot, and ends before that is read.
+    const [recipient, { body }] = await Promise.all([key.deriveRecipient(), client.download('/v1/operator/snapshot')]);
+    // The header of the file names the size of the snapshot and whether uploads follow, which only its end reveals.
+    const { state, digest } = await withSpool(`${file}.spool`, body, async ({ size, digest, open }) => {
+      const state = await verifyState(keys, open);
+      const uploads = state.uploads.length === 0 ? undefined : downloadUploads(state.uploads, connect());
+      await replaceFile(unverified, encryptBackup({ keys, snapshot: open(), snapshotSize: size, uploads }, recipient));
+      return { state, digest };
+    });
+    const made = await withBackupFile(unverified, key, async (written) => {
+      const hash = createHash('sha256');
+      for await (const chunk of written.snapshot) hash.update(chunk);
+      if (hash.digest('hex') !== digest) throw new Error('the file differs from what was written');
       return verifyUploads(written, state);
     });
     await renameDurably(unverified, file);
