@@ -1,5 +1,5 @@
 import type { Allocation, Deployment, Evaluation, Node } from '@steppe/domain';
-import { RESTART_NOTICE } from '@steppe/domain/internal';
+import { hasDiskPressure, RESTART_NOTICE } from '@steppe/domain/internal';
 import { EVALUATIONS, JOBS, type Mutation, type StateSnapshot } from '@steppe/state';
 import {
   ALLOCATIONS,
@@ -25,6 +25,11 @@ const OF_ALLOCATIONS: Signs<Allocation> = [
   ['canary disconnected', (each) => isCanary(each) && each.clientStatus === 'unknown'],
   ['canary rescheduled', (each) => isCanary(each) && each.rescheduleTracker !== undefined],
   ['reschedule without a node', ({ rescheduleTracker }) => rescheduleTracker?.lastReschedule === 'no placement'],
+  [
+    'placed under disk pressure',
+    ({ createIndex, nodeId }, state) =>
+      createIndex === state.index && hasDiskPressure(state.get(NODES, nodeId) ?? { attributes: {} }),
+  ],
   [
     'old version placed',
     (each, state) => each.createIndex === state.index && each.jobVersion !== jobIn(state, each.jobId)?.version,

@@ -2,6 +2,7 @@ import { SeededRandom } from '@steppe/runtime/simulation';
 import { withApp } from './app-inputs.js';
 import { AFFINITY_NAMES, CONDITION_NAMES } from './conditions.js';
 import { CSI_REQUEST_NAMES, CSI_REQUESTS, PLUGIN } from './csi/volume-uses.js';
+import { withFullDisk } from './full-disk-inputs.js';
 import type { History, Step } from './history.js';
 import { withIngress } from './ingress-inputs.js';
 import { isBatch, isOnEveryNode, type JobFile } from './job-file.js';
@@ -68,6 +69,7 @@ export const FEATURES = [
   'bursts',
   'app',
   'agent-restarts',
+  'full-disk',
 ];
 
 /** Features that share code or data. Chance alone would rarely turn on all of a set. */
@@ -104,6 +106,7 @@ const ADDITIONS = [
   { feature: 'app', divisor: 19, remainder: 15, add: withApp },
   { feature: 'private-ports', divisor: 29, remainder: 11, add: withPrivatePorts },
   { feature: 'agent-restarts', divisor: 23, remainder: 9, add: withAgentRestarts },
+  { feature: 'full-disk', divisor: 31, remainder: 7, add: withFullDisk },
 ];
 
 /** The history of a seed. Each seed has its own subset of features, because some hide the faults of others. */

@@ -3,7 +3,7 @@ import * as v from 'valibot';
 import { AMOUNT, JOB_FILE } from './job-file.js';
 import { MACHINE } from './machine.js';
 
-const NAME = v.pipe(v.string(), v.regex(/^[\w-]+$/));
+const NAME = v.pipe(v.string(), v.regex(/^[\w/-]+$/));
 
 /** A step is valid in every state, so any subset of a history is a history. Durations are in seconds. */
 const STEP = v.variant('do', [

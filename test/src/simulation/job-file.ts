@@ -16,6 +16,8 @@ export const JOB_FILE = v.strictObject({
   count: amount,
   /** Has the mark of `steppe deploy`. */
   isApp: flag,
+  /** Has the mark of the app that its ID names, as the parent of one-off commands does. */
+  isAppPart: flag,
   twoGroups: flag,
   /** The count of the second group, which then waits for the canaries of the first. */
   waitingCount: amount,
@@ -173,6 +175,7 @@ export function jobOf(id: string, file: JobFile): Job {
     Name: id,
     Type: type,
     ...(file.isApp && { Meta: { steppe_deploy: 'true' } }),
+    ...(file.isAppPart && { Meta: { steppe_deploy_app: id.split('/')[0] } }),
     Priority: file.priority,
     Datacenters: [file.datacenter ?? '*'],
     NodePool: file.pool,

@@ -1,6 +1,6 @@
 // Plain readings of the state. The promises use these instead of the scheduler's predicates, which they are to judge.
 import type { Allocation, Deployment, Job, Node, SchedulerConfiguration, TaskGroup } from '@steppe/domain';
-import { DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
+import { BACKUPS_NAMESPACE, DEFAULT_SCHEDULER_CONFIGURATION } from '@steppe/domain/internal';
 import { readJob } from '@steppe/region';
 import { allocationsOfJob, deploymentsOfJob, jobOfRow, jobVersion } from '@steppe/region/internal';
 import { JOBS, type StateReader } from '@steppe/state';
@@ -16,9 +16,13 @@ import {
 /** The ID and the namespace of the ingress. */
 export const INGRESS = 'steppe-ingress';
 
+/** The job that runs in the namespace of the backups. */
+export const BACKUPS = 'saver';
+
 /** The job `d` and its launches have a namespace of their own, which has no volumes. */
 export const keyOf = (id: string): { readonly namespace: string; readonly id: string } => ({
-  namespace: id === INGRESS ? INGRESS : id.startsWith('d') ? 'team' : 'default',
+  namespace:
+    id === INGRESS ? INGRESS : id.startsWith(BACKUPS) ? BACKUPS_NAMESPACE : id.startsWith('d') ? 'team' : 'default',
   id,
 });
 

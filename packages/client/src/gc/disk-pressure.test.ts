@@ -3,6 +3,7 @@ import { RecordingLogger, SimClock } from '@steppe/testing';
 import { groupOf } from '../alloc/task-starts.js';
 import { exampleAlloc } from '../testing/example-alloc.js';
 import { DiskPressure, type DiskPressureOptions } from './disk-pressure.js';
+import type { DiskUser } from './disk-users.js';
 
 const MIB = 2 ** 20;
 const GIB = 2 ** 30;
@@ -10,6 +11,7 @@ const FULL = { availableBytes: 0 };
 const NO_INODES = { inodesUsedPercent: 99, freeInodes: 10 };
 
 const allocation = (id: string, usedMb: number, sizeMb: number, entries = 9) => ({
+  kind: 'allocation' as DiskUser['kind'],
   id,
   bytes: usedMb * MIB,
   entries,
@@ -80,6 +82,16 @@ test.each([
   expect(pressure.description).toBe(`Disk pressure: low on ${text}`);
   expect(measureUsers).toHaveBeenCalledTimes(2);
   expect(onChange).toHaveBeenCalledTimes(1);
+});
+
+test('names a host volume that fills the disk, and no allocation of less than 1 MiB', async () => {
+  const { clock, pressure, users } = await start(FULL);
+  const volume = { ...allocation('uploads; A copy', 560, 0), kind: 'host volume' } as const;
+  users.splice(0, users.length, allocation('a', 0.5, 300), allocation('b', 2, 300), volume);
+  await clock.advance(5_000);
+  expect(pressure.description).toBe(
+    'Disk pressure: low on space; largest host volumes: uploads??A?copy (560 MiB, 9 files); largest allocations: b (2 MiB, 9 files)',
+  );
 });
 
 test.each([

@@ -2,6 +2,7 @@ import { DISK_PRESSURE_PREFIX } from '@steppe/domain/internal';
 import { sleep } from '@steppe/runtime';
 import { abortable, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
+import { groupBy } from '@steppe/values/internal';
 import type { AllocRunner } from '../alloc/alloc-runner.js';
 import type { FileSystemUsage } from '../host/file-systems.js';
 import { RUNNER_EVENTS } from '../task-events.js';
@@ -46,6 +47,10 @@ const MAX_MEASURING_SHARE = 0.02;
 /** Pressure ends at this multiple of the threshold at which it begins. */
 const HYSTERESIS = 1.5;
 const NAMED_USERS = 3;
+/** A smaller user is not what fills the disk, even if it is the largest. */
+const MIN_NAMED = { bytes: MIB, entries: 1 };
+/** Servers limit the whole status description of a node to 512 characters. */
+const MAX_NAME_LENGTH = 48;
 
 /** Watches the disk of the allocations. While it is nearly full, collects garbage and finds the largest users. */
 export class DiskPressure {
@@ -70,7 +75,7 @@ export class DiskPressure {
   /** Names allocations only by ID, because those who may read a node need not have access to its jobs. */
   get description(): string | undefined {
     if (this.#shortage === undefined) return undefined;
-    const users = this.#largest.length === 0 ? '' : `; largest allocations: ${formatUsers(this.#largest)}`;
+    const users = this.#largest.length === 0 ? '' : `; ${formatUsers(this.#largest)}`;
     return `${DISK_PRESSURE_PREFIX}low on ${this.#shortage}${users}`;
   }
 
@@ -141,18 +146,22 @@ export class DiskPressure {
   }
 
   #reportLargest(users: readonly DiskUser[], by: 'bytes' | 'entries'): void {
-    const largest = users.toSorted((a, b) => b[by] - a[by]).slice(0, NAMED_USERS);
+    const largest = users
+      .filter((user) => user[by] >= MIN_NAMED[by])
+      .toSorted((a, b) => b[by] - a[by])
+      .slice(0, NAMED_USERS);
     // Each description becomes one of the few events that a node keeps, so small changes are not reported.
     const isReported = (user: DiskUser): boolean =>
       this.#largest.some((old) => old.id === user.id && user[by] <= 2 * old[by] && old[by] <= 2 * user[by]);
     if (largest.length === this.#largest.length && largest.every(isReported)) return;
     this.#largest = largest;
-    if (largest.length > 0) this.#deps.logger.warn('largest users of the disk', { allocations: formatUsers(largest) });
+    if (largest.length > 0) this.#deps.logger.warn('largest users of the disk', { users: formatUsers(largest) });
     this.#deps.onChange();
   }
 
   #failOversized(users: readonly DiskUser[]): void {
-    const usedMbs = new Map(users.map(({ id, bytes }) => [id, Math.floor(bytes / MIB)]));
+    const allocations = users.filter(({ kind }) => kind === 'allocation');
+    const usedMbs = new Map(allocations.map(({ id, bytes }) => [id, Math.floor(bytes / MIB)]));
     const [worst] = this.#deps
       .runners()
       .map((runner) => ({
@@ -185,9 +194,12 @@ function shortageOf(
 }
 
 const formatUsers = (users: readonly DiskUser[]): string =>
-  users
-    .map(
-      ({ id, bytes, entries, isPartial }) =>
-        `${id.slice(0, 8)} (${isPartial ? 'at least ' : ''}${Math.floor(bytes / MIB)} MiB, ${entries} files)`,
-    )
-    .join(', ');
+  [...groupBy(users, ({ kind }) => kind)]
+    .map(([kind, some]) => `largest ${kind}s: ${some.map(formatUser).join(', ')}`)
+    .join('; ');
+
+function formatUser({ kind, id, bytes, entries, isPartial }: DiskUser): string {
+  // Teams name their volumes, and a name must not pass for another notice in the description.
+  const name = kind === 'allocation' ? id.slice(0, 8) : id.slice(0, MAX_NAME_LENGTH).replaceAll(/[^\w.[\]-]/g, '?');
+  return `${name} (${isPartial ? 'at least ' : ''}${Math.floor(bytes / MIB)} MiB, ${entries} files)`;
+}

@@ -75,7 +75,10 @@ test('reads a snapshot with sound variables only once', async () => {
 test('decrypts variables that precede their root key, as in snapshots of earlier releases', async () => {
   const stored = [VARIABLES, JOB_VERSIONS, protectedSigningKeys(SECRET)].map((table: Table) => ({
     name: table.name,
-    rows: state.snapshot().rows(table).map((row) => [table.key(row), 1, 1, table.codec.encode(row)]),
+    rows: state
+      .snapshot()
+      .rows(table)
+      .map((row) => [table.key(row), 1, 1, table.codec.encode(row)]),
   }));
   const tables = stored.map(({ name, rows }) => ({ name, index: 1, rows: rows.length }));
   const records = stored.flatMap(({ rows }, table) => rows.map((row) => [table, ...row]));

@@ -2,7 +2,7 @@ import type { Allocation } from '@steppe/domain';
 import { INGRESS_JOB, isClientTerminal, isTerminalAllocation } from '@steppe/domain/internal';
 import type { Logger, Phase, Startable } from '@steppe/runtime';
 import type { SchedulingLeader } from '@steppe/scheduler';
-import { isReady } from '@steppe/scheduler/internal';
+import { isInService } from '@steppe/scheduler/internal';
 import {
   EVALUATIONS,
   JOBS,
@@ -89,7 +89,7 @@ export class SchedulingService implements Startable {
     }
     if (before !== undefined && commit.mutations.some(affectsIngress)) this.#feedIngress(snapshot, before);
     if (commit.mutations.some(affectsAllNodes)) {
-      for (const node of snapshot.rows(NODES)) if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
+      for (const node of snapshot.rows(NODES)) if (isInService(node)) leader.feed.roomOn(node, snapshot.index);
     }
   }
 
@@ -125,7 +125,7 @@ export class SchedulingService implements Startable {
       case NODES.name: {
         const node = snapshot.get(NODES, key);
         if (node === undefined) leader.feed.nodeDeleted(key);
-        else if (isReady(node)) leader.feed.roomOn(node, snapshot.index);
+        else if (isInService(node)) leader.feed.roomOn(node, snapshot.index);
         // Blocked evaluations may name the allocations of a node that has left its class as their cause.
         const old = before?.get(NODES, key);
         if (old !== undefined && old.status !== 'down' && old.computedClass !== node?.computedClass)
@@ -135,7 +135,7 @@ export class SchedulingService implements Startable {
       case HOST_VOLUMES.name: {
         const volume = snapshot.get(HOST_VOLUMES, key);
         const node = volume?.step === 'keep' ? snapshot.get(NODES, volume.nodeId) : undefined;
-        if (node !== undefined && isReady(node)) leader.feed.roomOn(node, snapshot.index);
+        if (node !== undefined && isInService(node)) leader.feed.roomOn(node, snapshot.index);
         return;
       }
       case ALLOCATIONS.name: {

@@ -1,20 +1,12 @@
-import type {
-  Allocation,
-  AllocationStop,
-  Deployment,
-  Evaluation,
-  JobKey,
-  Node,
-  Plan,
-  PlanResult,
-} from '@steppe/domain';
-import { hasDiskPressure, isActiveDeployment, isTerminalAllocation } from '@steppe/domain/internal';
+import type { Allocation, AllocationStop, Deployment, Evaluation, JobKey, Plan, PlanResult } from '@steppe/domain';
+import { isActiveDeployment, isTerminalAllocation } from '@steppe/domain/internal';
 import { SystemRandom, type Clock, type Random, type TimeSlicer } from '@steppe/runtime';
 import type { AwaitIndexOptions, CoreStore, SchedulingStore } from '@steppe/scheduler';
 import {
   awaitIndex,
   deploymentWrites,
   holdsSlot,
+  isKeptOffByPressure,
   latePlacements,
   newlyPlaced,
   nodeProblem,
@@ -311,7 +303,7 @@ const isSmallPlan = ({ nodeAllocation, nodeUpdate, nodePreemptions = {} }: Plan)
 const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
   'placed' in step &&
   step.placed.clientStatus === 'pending' &&
-  !takesWork(reader.get(NODES, step.nodeId)) &&
+  !isTaken(reader, step.placed) &&
   reader.get(ALLOCATIONS, step.placed.id) === undefined;
 
 /** A node that has reconnected may have reported its allocations already, so one that became unknown would stay so. */
@@ -324,8 +316,12 @@ function hasRegainedNode(reader: StateReader, step: PlanStep): boolean {
   );
 }
 
-const takesWork = (node: Node | undefined): boolean =>
-  node?.status === 'ready' && node.schedulingEligibility === 'eligible' && !hasDiskPressure(node);
+/** Whether the node of a new allocation still takes it. */
+function isTaken(reader: StateReader, placed: Allocation): boolean {
+  const node = reader.get(NODES, placed.nodeId);
+  if (node?.status !== 'ready' || node.schedulingEligibility !== 'eligible') return false;
+  return !isKeptOffByPressure(node, placed, new SchedulingStateView(reader));
+}
 
 function stepsOf({ deployment, deploymentUpdates = [], ...changes }: PlanResult): readonly PlanStep[] {
   const { nodeUpdate, nodeAllocation, nodePreemptions } = changes;

@@ -18,6 +18,10 @@ const SETTLED_MS = 20;
 const READ_BYTES = 256 * 1_024;
 /** Uploads share their disk with the state, which must not run out of space. */
 const RESERVED_BYTES = 256 * 1_024 * 1_024;
+/**
+ * A command that cleans a full disk first uploads its helper, so small uploads may borrow a little of the reserve.
+ */
+const SMALL_UPLOADS = { maxBytes: 128 * 1_024, maxCount: 32, reservedBytes: 4 * 1_024 * 1_024 };
 
 /** The content of uploads on this server's disk. A file is named after its digest once it is verified and flushed. */
 export class UploadFiles {
@@ -25,6 +29,8 @@ export class UploadFiles {
   #directory: string | undefined;
   #writes = 0;
   #incomingBytes = 0;
+  /** The small uploads that were admitted since the reserve was last seen intact. */
+  #borrowers = 0;
 
   /** @param directory - `undefined` for a temporary one, which `close` removes */
   constructor(directory: string | undefined) {
@@ -63,8 +69,7 @@ export class UploadFiles {
     const path = this.#resolve(content.digest);
     await makeDirectoryDurably(dirname(path), 0o700);
     const { bavail, bsize } = await statfs(dirname(path));
-    if (bavail * bsize - this.#incomingBytes - content.size < RESERVED_BYTES)
-      throw regionError('UPLOAD_NO_SPACE', "the server's disk is nearly full");
+    this.#admit(content.size, bavail * bsize - this.#incomingBytes - content.size);
     this.#incomingBytes += content.size;
     this.#writes += 1;
     try {
@@ -88,6 +93,14 @@ export class UploadFiles {
 
   remove(digest: string): Promise<void> {
     return rm(this.#resolve(digest), { force: true });
+  }
+
+  /** @param leftBytes - the free space that the upload would leave @throws UPLOAD_NO_SPACE */
+  #admit(size: number, leftBytes: number): void {
+    const { maxBytes, maxCount, reservedBytes } = SMALL_UPLOADS;
+    if (leftBytes >= RESERVED_BYTES) this.#borrowers = 0;
+    else if (size <= maxBytes && this.#borrowers < maxCount && leftBytes >= reservedBytes) this.#borrowers += 1;
+    else throw regionError('UPLOAD_NO_SPACE', "the server's disk is nearly full");
   }
 
   #resolve(digest: string): string {

@@ -1,6 +1,7 @@
 import type { Node } from '@steppe/domain';
 import type { PlacementCause } from '@steppe/domain/internal';
 import { groupBy } from '@steppe/values/internal';
+import { isReady } from '../placement/candidate-nodes.js';
 import type { PlacementContext } from '../placement/placement-context.js';
 import { filterCauses, filterKey, type Unplaced } from './filter-causes.js';
 import { MAX_CAUSES } from './limits.js';
@@ -31,6 +32,9 @@ export function placementCauses(
     const nodes = some.map(({ node }) => node);
     causes.push(...filterCauses(reason, nodes, unplaced, context));
   }
-  const last = causes.length < MAX_CAUSES ? nodesCause(context.state.nodes(), job) : undefined;
+  // A node under disk pressure has been considered if the job relieves its disk.
+  const considered = new Set([...full, ...filtered].flatMap(({ node }) => (isReady(node) ? [] : node.id)));
+  const others = [...context.state.nodes()].filter(({ id }) => !considered.has(id));
+  const last = causes.length < MAX_CAUSES ? nodesCause(others, job) : undefined;
   return last === undefined ? causes.slice(0, MAX_CAUSES) : [...causes, last];
 }

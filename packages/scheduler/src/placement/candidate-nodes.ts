@@ -2,6 +2,7 @@ import type { Job, Node } from '@steppe/domain';
 import { hasDiskPressure, type AllocMetric } from '@steppe/domain/internal';
 import { wildcardMatcher } from '@steppe/values/internal';
 import type { SchedulingState } from '../state/scheduling-state.js';
+import { admitsUnderPressure, isDiskRelief } from './disk-relief.js';
 
 /** Nodes that a job may use, with counts for the placement metrics. */
 export interface CandidateNodes {
@@ -9,21 +10,29 @@ export interface CandidateNodes {
   readonly counts: Pick<AllocMetric, 'nodesInPool' | 'nodePool' | 'nodesAvailable'>;
 }
 
-/** Whether a node takes new allocations. */
-export const isReady = (node: Node): boolean =>
-  node.status === 'ready' &&
-  node.drain === undefined &&
-  node.schedulingEligibility === 'eligible' &&
-  !hasDiskPressure(node);
+/** Whether a node takes new allocations, if only those that relieve its disk. */
+export const isInService = (node: Node): boolean =>
+  node.status === 'ready' && node.drain === undefined && node.schedulingEligibility === 'eligible';
+
+/** Whether a node takes new allocations of any job. */
+export const isReady = (node: Node): boolean => isInService(node) && !hasDiskPressure(node);
 
 /** Number of combinations of pool and datacenters that are cached for one list of nodes. */
 const MAX_CACHED = 64;
 
 const cached = new WeakMap<Iterable<Node>, Map<string, CandidateNodes>>();
 
-/** Ready nodes in the job's pool and datacenters. Cached for as long as the state returns the same frozen array. */
+/**
+ * The nodes in the job's pool and datacenters that take its allocations. Ready nodes are cached for as long as the state
+ * returns the same frozen array.
+ */
 export function candidateNodes(state: SchedulingState, job: Job): CandidateNodes {
   const all = state.nodes();
+  if (isDiskRelief(job)) {
+    const takesJob = (node: Node): boolean =>
+      isReady(node) || (isInService(node) && admitsUnderPressure(node, job, state));
+    return findCandidates(all, job, takesJob);
+  }
   if (!Array.isArray(all) || !Object.isFrozen(all)) return findCandidates(all, job);
   let lists = cached.get(all);
   if (lists === undefined) cached.set(all, (lists = new Map()));
@@ -36,13 +45,13 @@ export function candidateNodes(state: SchedulingState, job: Job): CandidateNodes
   return found;
 }
 
-function findCandidates(all: Iterable<Node>, job: Job): CandidateNodes {
+function findCandidates(all: Iterable<Node>, job: Job, takesJob: (node: Node) => boolean = isReady): CandidateNodes {
   const isInDatacenter = datacenterMatcher(job);
   const nodes: Node[] = [];
   const nodesAvailable: Record<string, number> = {};
   let nodesInPool = 0;
   for (const node of all) {
-    if (!isReady(node) || !isInPool(node, job)) continue;
+    if (!takesJob(node) || !isInPool(node, job)) continue;
     nodesInPool += 1;
     if (!isInDatacenter(node)) continue;
     nodesAvailable[node.datacenter] = (nodesAvailable[node.datacenter] ?? 0) + 1;

@@ -1,6 +1,7 @@
 import type { Allocation, Node, Plan, PlanResult } from '@steppe/domain';
-import { hasDiskPressure, isClientTerminal, isNoOp, isTerminalAllocation } from '@steppe/domain/internal';
+import { isClientTerminal, isNoOp, isTerminalAllocation } from '@steppe/domain/internal';
 import { claimConflicts, withClaims } from '../csi/plan-claims.js';
+import { isKeptOffByPressure } from '../placement/disk-relief.js';
 import { DESCRIPTIONS } from '../reconcile/descriptions.js';
 import { fitProblem } from '../resources/node-fit.js';
 import type { SchedulingState } from '../state/scheduling-state.js';
@@ -150,7 +151,7 @@ function readyNodeProblem(
 ): string | undefined {
   if (added.length === 0) return undefined;
   if (node.schedulingEligibility !== 'eligible' || node.drain !== undefined) return 'node is not eligible';
-  if (hasDiskPressure(node)) return 'node is under disk pressure';
+  if (added.some((each) => isKeptOffByPressure(node, each, state))) return 'node is under disk pressure';
   const stops = [...(plan.nodeUpdate[node.id] ?? []), ...(plan.nodePreemptions?.[node.id] ?? [])];
   const gone = new Set(stops.map(({ allocationId }) => allocationId));
   const starting = added.filter((each) => !isTerminalAllocation(each));

@@ -1,5 +1,11 @@
 import type { Allocation, Node } from '@steppe/domain';
-import { allPortsOf, totalsOf, type AllocatedResources, type ResourceTotals } from '@steppe/domain/internal';
+import {
+  allPortsOf,
+  hasDiskPressure,
+  totalsOf,
+  type AllocatedResources,
+  type ResourceTotals,
+} from '@steppe/domain/internal';
 import { CoreSet } from './core-set.js';
 import { PortSet } from './port-set.js';
 
@@ -19,13 +25,17 @@ export interface Usage extends Capacity {
   readonly allocations: number;
 }
 
-/** Resources that a node offers to allocations, without those it reserves. */
-export function capacityOf({ resources, reserved }: Node): Capacity {
+/**
+ * Resources that a node offers to allocations, without those it reserves. Disk is no limit under disk pressure: a node
+ * that starts on a full disk offers next to none, and it takes only the jobs that save or clean that disk.
+ */
+export function capacityOf(node: Node): Capacity {
+  const { resources, reserved } = node;
   const { cpuShares, coreMhz = 0, disabledCores = [] } = resources;
   return {
     cpuShares: cpuShares - reserved.cpuShares - disabledCores.length * coreMhz,
     memoryMb: resources.memoryMb - reserved.memoryMb,
-    diskMb: resources.diskMb - reserved.diskMb,
+    diskMb: hasDiskPressure(node) ? Infinity : resources.diskMb - reserved.diskMb,
   };
 }
 

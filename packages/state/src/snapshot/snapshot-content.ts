@@ -68,7 +68,8 @@ export class SnapshotContent {
 
   /** Returns the rows that no sink has taken. @throws STATE_SNAPSHOT_INVALID if rows are missing */
   finish(): StateImage {
-    if (this.header.tables.some(({ rows }, i) => this.#tableRows[i] !== rows)) throw snapshotInvalid('rows are missing');
+    if (this.header.tables.some(({ rows }, i) => this.#tableRows[i] !== rows))
+      throw snapshotInvalid('rows are missing');
     return this.#takeRows();
   }
 
@@ -79,7 +80,9 @@ export class SnapshotContent {
   #takeRows(): StateImage {
     const { index, tables } = this.header;
     this.#batchBytes = 0;
-    const images = tables.map((table, i) => [table.name, { index: table.index, rows: this.#rows[i]?.splice(0) ?? [] }] as const);
+    const images = tables.map(
+      (table, i) => [table.name, { index: table.index, rows: this.#rows[i]?.splice(0) ?? [] }] as const,
+    );
     return { index, tables: new Map(images) };
   }
 }

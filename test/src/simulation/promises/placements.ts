@@ -36,7 +36,7 @@ import {
   demandOf,
   hasStickyVolume,
   isAllowedOn,
-  isOpen,
+  isOpenFor,
   isVolumeFor,
   leavesPortOpen,
   nodesWithRoom,
@@ -54,8 +54,13 @@ export function checkPlacement(view: View, placed: Allocation, before: View['sta
     'a purged job does not run',
     label(placed),
   );
-  if (![before, state].map((each) => each.get(NODES, placed.nodeId)).some((node) => node && isOpen(node)))
-    throw new Violation('only a ready and eligible node without disk pressure gets work', label(placed));
+  const homes = [before, state].flatMap((each) => each.get(NODES, placed.nodeId) ?? []);
+  // A command that ends in the same group commit frees its place.
+  if (!homes.some((node) => [before, state].some((each) => isOpenFor(each, node, specOf(view, placed).job, placed))))
+    throw new Violation(
+      'only a ready and eligible node gets work, and under disk pressure only its relief',
+      label(placed),
+    );
   if ((ledger.finished.get(workKey(placed)) ?? Infinity) <= (ledger.planned.get(placed.evalId)?.state.index ?? 0))
     throw new Violation('finished work does not run again', label(placed));
   if (ledger.unasked.has(placed.evalId) && !hasJustChanged(view, placed.jobId))
@@ -115,7 +120,11 @@ function checkSystemJobsFirst(view: View, placed: Allocation, before: View['stat
 export function checkDecision(decision: Decision, placed: Allocation): void {
   const spec = specOf(decision, placed);
   const node = decision.state.get(NODES, placed.nodeId) as Node;
-  expectThat(isOpen(node) && isAllowedOn(node, spec), 'constraints hold', label(placed));
+  expectThat(
+    isOpenFor(decision.state, node, spec.job, placed) && isAllowedOn(node, spec),
+    'constraints hold',
+    label(placed),
+  );
   expectThat(!leavesPortOpen(node, spec.group), 'a private port is enforced', label(placed));
   const { tasks, shared } = placed.allocatedResources ?? {};
   const given = { cpu: 0, memory: 0, disk: shared?.diskMb, cores: coresOf(placed).length };

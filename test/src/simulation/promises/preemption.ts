@@ -12,7 +12,7 @@ import {
   demandOf,
   hasStickyVolume,
   isAllowedOn,
-  isOpen,
+  isOpenFor,
   lackingResources,
   nodesWithRoom,
   specOf,
@@ -111,7 +111,7 @@ export function nodesToClear(view: View, spec: Spec): readonly Node[] {
   const stays = (other: Allocation): boolean => !hasEnded(other) && !isWeaker(view, other, spec);
   return view.state
     .rows(NODES)
-    .filter((node) => isOpen(node) && isAllowedOn(node, spec) && !isShort(node))
+    .filter((node) => isOpenFor(view.state, node, spec.job) && isAllowedOn(node, spec) && !isShort(node))
     .filter((node) => lackingResources(view, node, spec, stays).length === 0)
     .filter((node) => conflict(view, node, spec, (other) => !hasEnded(other)) === undefined);
 }

@@ -25,7 +25,7 @@ import {
   isAllowedOn,
   isInDatacenters,
   isInPool,
-  isOpen,
+  isOpenFor,
   lackingResources,
   leavesPortOpen,
   meetsConstraints,
@@ -102,14 +102,14 @@ export function checkPolicies({ state }: View, job: Job): void {
 /** Whether a node supports each kind of cause. */
 function supports(view: View, node: Node, spec: Spec): Readonly<Record<string, boolean>> {
   const { job, group } = spec;
-  const isCandidate = isOpen(node) && isInPool(node, job) && isInDatacenters(node, job);
+  const isCandidate = isOpenFor(view.state, node, job) && isInPool(node, job) && isInDatacenters(node, job);
   const lacking =
     isCandidate && isAllowedOn(node, spec)
       ? lackingResources(view, node, spec, (each: Allocation) => !hasEnded(each))
       : [];
   return {
     ...Object.fromEntries(lacking.map((kind) => [kind, true])),
-    nodes: !isOpen(node),
+    nodes: !isOpenFor(view.state, node, job),
     pool: !isInPool(node, job),
     datacenter: !isInDatacenters(node, job),
     driver: isCandidate && !hasDrivers(node, group),
@@ -165,7 +165,7 @@ export function checkCauses(view: View, { jobId, failedTgAllocs }: Evaluation): 
     expectThat(isExhausted, 'the exhausted dimensions are true', detail);
     checkTallies(nodes, metric, detail);
     if (isOnEveryNode(job)) continue;
-    const inPool = nodes.filter((node) => isOpen(node) && isInPool(node, job));
+    const inPool = nodes.filter((node) => isOpenFor(view.state, node, job) && isInPool(node, job));
     const addsUp =
       nodesInPool === inPool.length &&
       nodesEvaluated >= inPool.filter((node) => isInDatacenters(node, job)).length &&

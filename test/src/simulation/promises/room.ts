@@ -1,12 +1,12 @@
 // Where an allocation may run, by the manual's rules.
 import type { Allocation, Job, Node, TaskGroup } from '@steppe/domain';
-import { hasDiskPressure, type Constraint } from '@steppe/domain/internal';
+import { BACKUPS_NAMESPACE, hasDiskPressure, type Constraint } from '@steppe/domain/internal';
 import { ALLOCATIONS, HOST_VOLUMES, NODES, VOLUME_CLAIMS } from '@steppe/state/internal';
 import { meets } from '../conditions.js';
 import { collide, isSingleNode, PLUGIN, useOf, type VolumeUse } from '../csi/volume-uses.js';
 import { VOLUME } from '../job-file.js';
 import { CORE_MHZ } from '../machine.js';
-import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive } from '../rows.js';
+import { allocationsOf, allocationsOn, csiVolumeIn, groupIn, hasEnded, isLive, versionOf } from '../rows.js';
 import { absentIngress, keptGroup } from './ingress.js';
 import { versionKey, type View } from './ledger.js';
 import { hasStaticPort, lacksPort } from './ports.js';
@@ -26,6 +26,23 @@ export function specOf({ ledger }: View, allocation: Allocation): Spec {
 
 export const isOpen = (node: Node): boolean =>
   node.status === 'ready' && node.schedulingEligibility === 'eligible' && !hasDiskPressure(node);
+
+/** Whether a node takes another allocation of a job. Under disk pressure, it takes backups, and two commands of a volume. */
+export function isOpenFor(state: View['state'], node: Node, job: Job, placed?: Allocation): boolean {
+  if (!hasDiskPressure(node)) return isOpen(node);
+  if (!isOpen({ ...node, attributes: {} }) || job.type !== 'batch') return false;
+  if (job.namespace === BACKUPS_NAMESPACE) return true;
+  const [group, second] = job.taskGroups;
+  const isCommand = job.parentId.endsWith('/run') && 'steppe_deploy_app' in job.meta && second === undefined;
+  const isSmall = (group?.count ?? 1) <= 1 && (group?.ephemeralDisk?.sizeMb ?? 0) <= 300;
+  const usesVolume = (user: Job | undefined): boolean => user?.taskGroups[0]?.volumes[VOLUME]?.source === VOLUME;
+  const commands = allocationsOn(state, node.id).filter(
+    (each) =>
+      each.id !== placed?.id && each.jobId.includes('/run/') && !hasEnded(each) && usesVolume(versionOf(state, each)),
+  );
+  const hasOwnVolume = usesVolume(job) && node.hostVolumes?.[VOLUME]?.created?.namespace === job.namespace;
+  return isCommand && isSmall && hasOwnVolume && commands.length < 2;
+}
 
 export const hasStickyVolume = (group: TaskGroup): boolean => group.volumes[VOLUME]?.sticky === true;
 
@@ -103,7 +120,7 @@ export function lackingResources(
   const lacks = {
     cpu: asked.cpu > capacity.cpu,
     memory: asked.memory > capacity.memory,
-    disk: asked.disk > capacity.disk,
+    disk: asked.disk > capacity.disk && !hasDiskPressure(node),
     cores: asked.cores > 0 && asked.cores > (node.resources.reservableCores?.length ?? 0) - Number(sharesCores),
     allocations: all.length > (node.maxAllocs || Infinity),
     port: lacksPort(node, group, others) || (kept !== undefined && hasStaticPort(group)),
@@ -193,7 +210,7 @@ function csiShortage(view: View, node: Node, spec: Spec, counts: (other: Allocat
 export const nodesWithRoom = (view: View, spec: Spec, replaced?: Allocation): readonly Node[] =>
   view.state
     .rows(NODES)
-    .filter((node) => isOpen(node) && isAllowedOn(node, spec))
+    .filter((node) => isOpenFor(view.state, node, spec.job) && isAllowedOn(node, spec))
     .filter((node) => shortage(view, node, spec, (other) => other !== replaced && !hasEnded(other)) === undefined);
 
 /** Whether a node's sticky volume is the one for an allocation name: its own, or an unused one if it has none. */

@@ -26,7 +26,7 @@ import {
   hasStickyVolume,
   isInDatacenters,
   isInPool,
-  isOpen,
+  isOpenFor,
   nodesWithRoom,
   specOf,
   type Spec,
@@ -212,7 +212,7 @@ function checkSample(decision: Decision, placed: Allocation, compared: number): 
   const hasPreferences = [job, group].some(({ affinities, spreads }) => affinities.length + spreads.length > 0);
   const candidates = decision.state
     .rows(NODES)
-    .filter((node) => isOpen(node) && isInPool(node, job) && isInDatacenters(node, job));
+    .filter((node) => isOpenFor(decision.state, node, job) && isInPool(node, job) && isInDatacenters(node, job));
   const plain = job.type === 'batch' || candidates.length <= 4 ? 2 : 3;
   const limit = hasPreferences
     ? Math.max(group.count ?? 1, configurationOf(decision.state).nodeLimitForFeasibilityChecks || 100)

@@ -14,7 +14,7 @@ import { isOnEveryNode } from '../job-file.js';
 import { hasEnded, INGRESS, isLive, jobIn } from '../rows.js';
 import { MINUTE } from '../time.js';
 import { expectThat, type View } from './ledger.js';
-import { hasDrivers, isAllowedOn, isInDatacenters, isInPool, isOpen, meetsConstraints, type Spec } from './room.js';
+import { hasDrivers, isAllowedOn, isInDatacenters, isInPool, isOpenFor, meetsConstraints, type Spec } from './room.js';
 
 const ANY = '*';
 const CSI = 'csi';
@@ -87,7 +87,7 @@ export function checkClasses(
     !isOnEveryNode(job) &&
     !escapedComputedClass &&
     failed.length > 0 &&
-    isOpen(node) &&
+    versions.every((each) => isOpenFor(state, node, each)) &&
     versions.every((each) => isInPool(node, each) && isInDatacenters(node, each));
   for (const node of state.rows(NODES)) {
     const suits = (spec: Spec): boolean => meetsConstraints(node, spec) && hasDrivers(node, spec.group);

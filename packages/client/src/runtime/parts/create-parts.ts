@@ -121,7 +121,7 @@ export function createParts(options: ClientRuntimeOptions, deps: ClientRuntimeDe
   };
   const diskPressure: DiskPressure = new DiskPressure(options.diskPressure ?? {}, {
     ...disk,
-    measureUsers: (signal) => measureDiskUsers(allocations.ids(), storage.directories, signal),
+    measureUsers: (signal) => measureDiskUsers(allocations.ids(), localNode.hostVolumes.offered, storage, signal),
     runners: () => allocations.runners(),
     fingerprintStorage: (signal) => localNode.fingerprintStorage(signal),
     onChange: () => session.refresh(),

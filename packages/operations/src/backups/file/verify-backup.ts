@@ -34,7 +34,10 @@ export async function readBackup(file: string, passphrase: string): Promise<Back
 }
 
 /** @param openSnapshot - reads the snapshot from its start */
-export async function verifyState(given: unknown, openSnapshot: () => AsyncIterable<Uint8Array>): Promise<VerifiedState> {
+export async function verifyState(
+  given: unknown,
+  openSnapshot: () => AsyncIterable<Uint8Array>,
+): Promise<VerifiedState> {
   const keys = decodeRegionKeys(given, new SystemClock().now());
   const secret = keys.StateSecret === '' ? undefined : new Secret(keys.StateSecret);
   const { summary, managementToken, ...content } = await verifySnapshot(openSnapshot, secret);

@@ -50,7 +50,10 @@ test('a backup with all uploads replaces the earlier one, and opens only whole a
   const { file, result } = startBackup('first', 'eu');
   const summary = await result;
   const read = (passphrase: string) =>
-    withBackupFile(file, new PassphraseKey(passphrase), async (backup) => [await readText(backup.snapshot), await verifyUploads(backup, summary)]);
+    withBackupFile(file, new PassphraseKey(passphrase), async (backup) => [
+      await readText(backup.snapshot),
+      await verifyUploads(backup, summary),
+    ]);
   expect(await read('passphrase')).toMatchObject(['snapshot', { missingUploads: [] }]);
   expect(readdirSync(dirname(file))).toEqual(['backup']);
   await expect(read('another')).rejects.toThrow('the passphrase is wrong');

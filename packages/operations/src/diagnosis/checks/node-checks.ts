@@ -24,7 +24,7 @@ const ELIGIBILITY = {
 };
 const RESOURCES = {
   pressure:
-    'Free space on the disk of its allocations, or stop the largest. `steppe node status NODE_ID` shows their jobs. The node resumes by itself.',
+    "Free space on the disk of its allocations. To clean the volume of an app, run `steppe app run 'rm PATH'` in its project, which works on a full node. Delete files of other volumes on the machine, or stop the largest allocation; `steppe node status NODE_ID` shows their jobs. The node resumes by itself.",
   initializing:
     '`steppe node status -verbose NODE_ID` and the log of its agent show what it waits for. Restart the agent if you change its configuration.',
   exhausted:
