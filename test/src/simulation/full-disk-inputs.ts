@@ -15,7 +15,7 @@ export function withFullDisk(steps: readonly Step[], random: SeededRandom): read
   const node = 'full';
   const start: readonly Step[] = [
     { do: 'configure', node, with: { hasVolume: true, rack: 'r3', memory: pick([4_000, 4_000, 500]) } },
-    { do: 'run', job: BACKUPS, with: { type: 'batch', launch: 'no-overlap', rack: 'r3' } },
+    { do: 'run', job: BACKUPS, with: { type: 'batch', launch: 'dispatch', rack: 'r3' } },
     { do: 'run', job: 'shop/run', with: { ...COMMAND, rack: 'r3', work: pick([30, 600]) } },
     { do: 'run', job: 'other/run', with: { ...COMMAND, rack: 'r3', ...pick(IMITATIONS) } },
     { do: 'wait', seconds: 5 },
