@@ -15,7 +15,7 @@ export interface BackupFile {
   /** The reply of `/v1/operator/backup/keys`. */
   readonly keys: unknown;
   readonly snapshot: AsyncIterable<Uint8Array>;
-  /** The snapshot and the uploads share one stream, so each must be read to its end before the next is requested. */
+  /** The uploads skip an unread snapshot. They share one stream, so each must be read before the next is requested. */
   readonly uploads?: AsyncIterable<BackedUpUpload> | undefined;
 }
 
@@ -59,13 +59,14 @@ export async function withBackupFile<T>(
     if (!Object.values(FORMATS).some((format) => format === header.SteppeBackup))
       throw new Error('it needs a newer version of Steppe');
     const snapshot = header.SnapshotSize === undefined ? reader.streamRest() : reader.stream(header.SnapshotSize);
-    return await use({ keys: header.Keys, snapshot, uploads: readUploads(reader) });
+    return await use({ keys: header.Keys, snapshot, uploads: readUploads(reader, snapshot) });
   } finally {
     await plaintext.return(undefined);
   }
 }
 
-async function* readUploads(reader: ChunkReader): AsyncGenerator<BackedUpUpload> {
+async function* readUploads(reader: ChunkReader, snapshot: AsyncIterable<Buffer>): AsyncGenerator<BackedUpUpload> {
+  for await (const _ of snapshot);
   for (let line = await reader.readLine(); line !== undefined; line = await reader.readLine()) {
     const header = decodeJson(UPLOAD_HEADER, line, { subject: 'the header of an upload' });
     const upload = { namespace: header.Namespace, digest: header.Digest, size: header.Size };

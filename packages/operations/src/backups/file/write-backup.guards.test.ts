@@ -61,6 +61,13 @@ test('a backup with all uploads replaces the earlier one, and opens only whole a
   await expect(read('passphrase')).rejects.toThrow('damaged or incomplete');
 });
 
+test('the uploads can be read without the snapshot', async () => {
+  const { file, result } = startBackup('first');
+  const summary = await result;
+  const read = await withBackupFile(file, new PassphraseKey('passphrase'), (backup) => verifyUploads(backup, summary));
+  expect(read.missingUploads).toEqual([]);
+});
+
 test.each(['UPLOAD_NOT_FOUND', 'UPLOAD_UNAVAILABLE'])('an upload with %s is reported as missing', async (code) => {
   expect((await startBackup(refusal(code)).result).missingUploads).toEqual([FIRST]);
 });
