@@ -1,8 +1,9 @@
-// Measures what it costs to stream a volume through the agents into restic, instead of letting restic read it.
+// Measures what it costs to stream a volume through the agents into restic and back, instead of letting restic read and write it.
 import { steppePath } from '@steppe/test/kit';
 import { createTempDirectory, hasRestic, hasSeaweedFs, Program, S3Server, writeFiles } from '@steppe/testing';
+import { execFileSync } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
-import { chmodSync, readFileSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { processTree, residentBytes } from './process-tree.js';
 import { SecureCluster } from './secure-cluster.js';
@@ -15,15 +16,49 @@ const PROJECT = {
   'server.js': `require('http').createServer((_, response) => response.end()).listen(process.env.PORT);`,
 };
 const NOTE =
-  'One server, one node and SeaweedFS on one machine, with ACLs and TLS. The volume has new, random files of 10 MiB. ' +
-  'A run also backs up the region and prunes the repository, which is nearly all that the first row shows. ' +
-  'Its memory is the peak of the resident memory of its program and of restic together.';
+  'One server, one node and SeaweedFS on one machine, with ACLs and TLS. The files are new and random. ' +
+  'A run also checks the repository and backs up the region, and a restore also stops the app and waits until it runs again, ' +
+  'which is all that the first row shows. restic restores into an empty directory, which is then flushed. ' +
+  'The memory is the peak of the resident memory of the program of the run and of restic together.';
+const COLUMNS = [
+  'Volume',
+  '`backups run`',
+  '`restic backup`',
+  'ratio',
+  'memory of the run',
+  '`backups restore`',
+  '`restic restore`',
+  'ratio',
+];
+/** The number and the size of the files of each volume. */
+const VOLUMES = {
+  empty: [0, 0],
+  '500 MiB in 50 files': [50, 10 * MIB],
+  '100,000 files of 2 KiB': [100_000, 2_048],
+} as const;
 
-async function secondsOf(program: Program): Promise<string> {
+function fill(volume: string, [count, size]: readonly [number, number]): void {
+  rmSync(join(volume, 'files'), { recursive: true, force: true });
+  for (let n = 0; n < count; n += 1) {
+    const directory = join(volume, 'files', `${Math.floor(n / 1_000)}`);
+    mkdirSync(directory, { recursive: true });
+    writeFileSync(join(directory, `${n}`), randomBytes(size));
+  }
+  execFileSync('sync', ['-f', volume]);
+}
+
+async function secondsOf(program: Program, finish = (): unknown => undefined): Promise<number> {
   const startMs = performance.now();
   if ((await program.exit) !== 0) throw new Error(program.output);
-  return `${((performance.now() - startMs) / 1_000).toFixed(1)} s`;
+  finish();
+  return (performance.now() - startMs) / 1_000;
 }
+
+const compare = (own: number, alone: number): readonly string[] => [
+  `${own.toFixed(1)} s`,
+  `${alone.toFixed(1)} s`,
+  `${(own / alone).toFixed(1)} ×`,
+];
 
 function memoryOfRun(agent: number): number {
   const isOfRun = (pid: number): boolean =>
@@ -64,15 +99,20 @@ export async function run(): Promise<string> {
     await secondsOf(steppe('backups', 'enable', `-node=${NodeID}`, s3.repository));
     await secondsOf(restic('init'));
     sampler = setInterval(() => (peak = Math.max(peak, memoryOfRun(worker.pid))), 200);
-    for (const size of [0, 50, 500]) {
-      for (let n = 0; n < size / 10; n += 1) writeFileSync(join(HostPath, `${n}`), randomBytes(10 * MIB));
+    for (const [name, files] of Object.entries(VOLUMES)) {
+      fill(HostPath, files);
       peak = 0;
-      const own = await secondsOf(steppe('backups', 'run'));
-      rows.push([`${size} MiB`, own, `${Math.round(peak / MIB)} MiB`, await secondsOf(restic('backup', HostPath))]);
+      const saves = compare(await secondsOf(steppe('backups', 'run')), await secondsOf(restic('backup', HostPath)));
+      const target = createTempDirectory();
+      const restores = compare(
+        await secondsOf(steppe('backups', 'restore', '-yes', 'shop')),
+        await secondsOf(restic('restore', 'latest', `--target=${target}`), () => execFileSync('sync', ['-f', target])),
+      );
+      rows.push([name, ...saves, `${Math.round(peak / MIB)} MiB`, ...restores]);
     }
   } finally {
     clearInterval(sampler);
     await Promise.all([cluster.stop(), s3.stop()]);
   }
-  return `${table(['Volume', '`steppe backups run`', 'its memory', '`restic backup`'], rows)}\n\n${NOTE}`;
+  return `${table(COLUMNS, rows)}\n\n${NOTE}`;
 }

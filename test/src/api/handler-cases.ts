@@ -15,10 +15,12 @@ interface Case {
 interface Owned {
   readonly alloc: string;
   readonly deployment: string;
+  /** The ID of the host volume `files`. */
+  readonly volume: string;
 }
 
 /** One case for each route that leaves its checks to the handler. Those that end something come last. */
-export function handlerCases({ alloc, deployment }: Owned): Readonly<Record<string, Case>> {
+export function handlerCases({ alloc, deployment, volume }: Owned): Readonly<Record<string, Case>> {
   const job = { Job: sampleJob('other', { Datacenters: ['nowhere'] }) };
   const file = 'path=alloc/logs/main.stdout.0';
   const change = (name: string, body: object, status = 200): Readonly<Record<string, Case>> => ({
@@ -28,6 +30,7 @@ export function handlerCases({ alloc, deployment }: Owned): Readonly<Record<stri
       status,
     },
   });
+  const files = (part: string): string => `/v1/client/volume/files${part}?volume_id=${volume}`;
   const accessor = secretOf('accessor of owner');
   return {
     'PUT /v1/acl/explain': { url: '/v1/acl/explain', body: { Token: accessor, Method: 'GET', Path: '/v1/jobs' } },
@@ -64,6 +67,11 @@ export function handlerCases({ alloc, deployment }: Owned): Readonly<Record<stri
     'GET /v1/allocation/:id': { url: `/v1/allocation/${alloc}`, hides: 'shop' },
     'GET /v1/deployment/:id': { url: `/v1/deployment/${deployment}`, hides: 'shop' },
     'GET /v1/deployment/allocations/:id': { url: `/v1/deployment/allocations/${deployment}`, hides: 'shop' },
+    'GET /v1/client/volume/:name': { url: files('') },
+    'GET /v1/client/volume/:name/archive': { url: files('/archive') },
+    'PUT /v1/client/volume/:name/archive': { url: files('/archive'), body: {}, status: 409 },
+    'PUT /v1/client/volume/:name/hold': { url: files('/hold') },
+    'DELETE /v1/client/volume/:name/hold': { url: files('/hold') },
     'GET /v1/client/fs/ls/:id': { url: `/v1/client/fs/ls/${alloc}` },
     'GET /v1/client/fs/stat/:id': { url: `/v1/client/fs/stat/${alloc}?${file}` },
     'GET /v1/client/fs/cat/:id': { url: `/v1/client/fs/cat/${alloc}?${file}` },

@@ -331,6 +331,12 @@ export const ROUTE_ROWS: readonly Row[] = [
       shows: 'Unknown allocation "none"',
     }),
   ),
+  ...['GET none', 'GET none/archive', 'PUT none/hold'].map((route) => ({
+    method: route.slice(0, 3),
+    path: `/v1/client/volume/${route.slice(4)}`,
+    status: 409,
+    shows: 'the node does not have the volume',
+  })),
   { method: 'PUT', path: '/v1/client/gc', shows: '' },
   { method: 'PUT', path: '/v1/client/accept-region', type: JSON_TYPE, shows: { Changed: false } },
   ...['restart', 'signal', 'gc'].map((operation) => ({

@@ -106,6 +106,14 @@ cluster.describe('the remedies for a database whose volume is on a node', () => 
     });
   });
 
+  test('that holds it for a restore', async () => {
+    const [{ ID, NodeID }] = JSON.parse(await s1("steppe operator api '/v1/volumes?type=host'"));
+    await cluster.cure('nodes.disks/held-volume', {
+      stage: () => s1(`steppe operator api -X PUT '/v1/client/volume/pgdata/hold?node_id=${NodeID}&volume_id=${ID}'`),
+      follow: ({ run }) => run('s1', 'cancel', { JOB: 'db' }),
+    });
+  });
+
   test('that is under disk pressure', () =>
     cluster.cure('jobs.volumes/unready', {
       stage: async () => {

@@ -66,7 +66,7 @@ describe('routes', () => {
   test('every route whose handler decides has a case', () => {
     const routes = dev.agent.routes.filter(({ acl }) => acl?.later !== undefined && acl.requires.length === 0);
     expectRows('test/src/api/handler-cases.ts', {
-      listed: Object.keys(handlerCases({ alloc: '', deployment: '' })),
+      listed: Object.keys(handlerCases({ alloc: '', deployment: '', volume: '' })),
       needed: routes.map(({ methods, path }) => `${methods === 'any' ? 'GET' : methods[0]} ${path}`),
     });
   });

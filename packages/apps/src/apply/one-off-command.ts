@@ -54,7 +54,14 @@ export async function withOneOff<T>(
     return await use({
       allocation,
       commandOf: (words) => ['/bin/sh', '-c', IN_TASK, 'sh', module, 'run', ...words],
-      helperCommandOf: (args) => ['/bin/sh', '-c', `export APP_NODE_OPTIONS="$NODE_OPTIONS"; unset NODE_OPTIONS; ${IN_TASK}`, 'sh', module, ...args],
+      helperCommandOf: (args) => [
+        '/bin/sh',
+        '-c',
+        `export APP_NODE_OPTIONS="$NODE_OPTIONS"; unset NODE_OPTIONS; ${IN_TASK}`,
+        'sh',
+        module,
+        ...args,
+      ],
     });
   } finally {
     // A failed command must not stay as a failing job. Without this, the task ends by itself.

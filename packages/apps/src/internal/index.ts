@@ -79,12 +79,25 @@ export { listHelper } from '../uploads/helper-files.js';
 export { saveVolume, withAppVolumes } from '../volumes/save-volumes.js';
 export { compressWithLabel } from '../volumes/archive-label.js';
 export { findTarget, isReachable, type Target } from '../volumes/find-target.js';
-export { configuredVolume, configuredVolumesOf, createSuccessor, describeVolume, listDynamicVolumes } from '../volumes/host-volumes.js';
+export {
+  configuredVolume,
+  configuredVolumesOf,
+  createSuccessor,
+  describeVolume,
+  listDynamicVolumes,
+} from '../volumes/host-volumes.js';
 export type { KnownVolume, Predecessor, VolumeAddress } from '../volumes/host-volumes.js';
 export { forgetSteps, recordSuccession, releaseAll, restoreVolumes } from '../volumes/restore-volumes.js';
 export type { Restoration, VolumeSession } from '../volumes/restore-volumes.js';
 export { labelOf, openArchive, restoreVolume, type LabeledArchive } from '../volumes/volume-archive.js';
-export { holdVolume, readVolume, readVolumeStatus, releaseVolume, stopUsers, writeVolume } from '../volumes/volume-files.js';
+export {
+  holdVolume,
+  readVolume,
+  readVolumeStatus,
+  releaseVolume,
+  stopUsers,
+  writeVolume,
+} from '../volumes/volume-files.js';
 export { readRunningTraefik } from '../ingress/traefik-update.js';
 export { execIn, placementFailures } from '#workstation';
 export { policyName } from '../access/app-policy.js';

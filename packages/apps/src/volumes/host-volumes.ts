@@ -45,7 +45,9 @@ export async function listDynamicVolumes(
   isWanted: (volume: VolumeAddress) => boolean = () => true,
 ): Promise<readonly KnownVolume[]> {
   const volumes: KnownVolume[] = [];
-  const stubs = (await client.get('/v1/volumes', { type: 'host', namespace })).filter((each) => isWanted(addressOf(each)));
+  const stubs = (await client.get('/v1/volumes', { type: 'host', namespace })).filter((each) =>
+    isWanted(addressOf(each)),
+  );
   for (const { ID: id, Namespace } of stubs.toSorted((a, b) => a.CreateIndex - b.CreateIndex)) {
     const volume = await unlessMissing(client.get('/v1/volume/host/{id}', { id, namespace: Namespace }));
     if (volume !== undefined) volumes.push(knownOf(volume));

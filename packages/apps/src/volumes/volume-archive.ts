@@ -62,7 +62,10 @@ export async function restoreVolume(
   const { client, signal } = session;
   const { source } = mountNamed(app, name);
   if (!app.job.Stop)
-    throw appError('APP_REFUSED', 'Files cannot be restored under a running app. Stop it with `steppe app stop` first.');
+    throw appError(
+      'APP_REFUSED',
+      'Files cannot be restored under a running app. Stop it with `steppe app stop` first.',
+    );
   const all = await listDynamicVolumes(client, app.namespace, (each) => isMounted(app, each.name));
   const nodes = await client.get('/v1/nodes', {});
   const target = findTarget(
@@ -73,7 +76,10 @@ export async function restoreVolume(
   if (problem !== undefined && !allowsNew) throw appError('APP_REFUSED', problemText(problem));
   const status = target.volume && (await readVolumeStatus(session, target.volume));
   if (status?.IsEmpty === false && !replaces && !status.IsHeld)
-    throw appError('APP_REFUSED', 'The volume has files. To delete them in favour of those of the archive, add -replace.');
+    throw appError(
+      'APP_REFUSED',
+      'The volume has files. To delete them in favour of those of the archive, add -replace.',
+    );
 
   const archive = await (signal ? abortable(open(), signal) : open());
   const { label } = archive;

@@ -126,7 +126,9 @@ export async function stopUsers(connection: Connection, volumes: readonly Volume
 }
 
 async function awaitOffer(connection: Connection, { name, nodeId }: VolumeAddress, isOffered: boolean): Promise<void> {
-  while (Object.hasOwn((await connection.client.get('/v1/node/{id}', { id: nodeId })).HostVolumes ?? {}, name) !== isOffered)
+  while (
+    Object.hasOwn((await connection.client.get('/v1/node/{id}', { id: nodeId })).HostVolumes ?? {}, name) !== isOffered
+  )
     await pause(connection);
 }
 

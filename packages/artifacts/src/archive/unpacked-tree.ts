@@ -1,4 +1,11 @@
-import { displayPath, type ArchiveEntry, type EntryAttributes, type FileEntry, type LinkEntry, type BytePath } from '@steppe/runtime/internal';
+import {
+  displayPath,
+  type ArchiveEntry,
+  type EntryAttributes,
+  type FileEntry,
+  type LinkEntry,
+  type BytePath,
+} from '@steppe/runtime/internal';
 import {
   chmodSync,
   closeSync,

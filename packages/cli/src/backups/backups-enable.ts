@@ -53,7 +53,8 @@ const FLAGS = {
   },
   exclude: {
     kind: 'strings',
-    usage: 'volume that is not backed up, as NAME or NAMESPACE/NAME with wildcards; may be repeated, and an empty one clears the list',
+    usage:
+      'volume that is not backed up, as NAME or NAMESPACE/NAME with wildcards; may be repeated, and an empty one clears the list',
   },
   node: {
     kind: 'string',

@@ -36,7 +36,9 @@ export const backupsFetch = defineCommand({
 });
 
 function findBackup(listing: BackupListing, wanted: string): StoredBackup {
-  const named = listing.backups.findLast(({ file, isTorn }) => !isTorn && contentOf(file).replace(/^\w+ /, '') === wanted);
+  const named = listing.backups.findLast(
+    ({ file, isTorn }) => !isTorn && contentOf(file).replace(/^\w+ /, '') === wanted,
+  );
   return named === undefined ? chooseBackup(listing, wanted, '') : chooseBackup(listing, 'latest', named.file);
 }
 

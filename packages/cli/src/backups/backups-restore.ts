@@ -27,12 +27,18 @@ import { withTransfers } from './transfer-session.js';
 const FLAGS = {
   ...CLIENT_FLAGS,
   ...REPOSITORY_FLAGS,
-  backup: { kind: 'string', usage: 'ID of `steppe backups list`; other volumes get the backups nearest to it; default latest' },
+  backup: {
+    kind: 'string',
+    usage: 'ID of `steppe backups list`; other volumes get the backups nearest to it; default latest',
+  },
   from: { kind: 'string', value: '[namespace/]name', usage: 'restore the backups of this other app or job' },
   node: { kind: 'string', value: 'node id or prefix', usage: 'node for volumes that are lost; default one with room' },
   'dry-run': { kind: 'bool', usage: 'only print what would change' },
   yes: { kind: 'bool', usage: 'do not ask for confirmation' },
-  cancel: { kind: 'bool', usage: 'give up an unfinished restore or move, and start with the files that the volumes have' },
+  cancel: {
+    kind: 'bool',
+    usage: 'give up an unfinished restore or move, and start with the files that the volumes have',
+  },
 } as const satisfies FlagTable;
 
 type Flags = FlagValues<typeof FLAGS>;
@@ -47,7 +53,9 @@ export const backupsRestore = defineCommand({
     const client = createCommandClient({ flags, io });
     const job = await unlessMissing(client.get('/v1/job/{id}', { id }));
     if (job === undefined)
-      throw new Error(`The namespace "${client.namespace}" has no app or job ${goQuote(id)}. Name another with -namespace, or deploy it first.`);
+      throw new Error(
+        `The namespace "${client.namespace}" has no app or job ${goQuote(id)}. Name another with -namespace, or deploy it first.`,
+      );
     const nodes = await client.get('/v1/nodes', {});
     const wanted = await listWantedVolumes(client, job, { nodes, from: parseFrom(flags.from, job.Namespace) });
     if (wanted.length === 0) throw new Error(`${oneLine(id)} writes to no host volume.`);
@@ -58,15 +66,21 @@ export const backupsRestore = defineCommand({
     const chosen = backup === 'latest' ? 'together' : chooseBackup(listing, backup, '');
     const { restores, unsaved } = planRestore(wanted, { ...listing, nodes }, chosen);
     if (restores.length === 0)
-      throw new Error(`The repository has no good backup of the volumes of ${oneLine(flags.from ?? id)}. \`steppe backups list\` shows what it has.`);
-    const heir = restores.every(({ volume }) => volume) ? undefined : await chooseHeir(client, { job, nodes, wanted }, flags);
+      throw new Error(
+        `The repository has no good backup of the volumes of ${oneLine(flags.from ?? id)}. \`steppe backups list\` shows what it has.`,
+      );
+    const heir = restores.every(({ volume }) => volume)
+      ? undefined
+      : await chooseHeir(client, { job, nodes, wanted }, flags);
     const isRunning = job.Type === 'service' && !job.Stop && job.TaskGroups?.some(({ Count }) => Count !== 0) === true;
     const steps = [
       'stop the allocations that use these volumes, until all are restored',
       ...restores.map((each) => describeRestore(each, heir)),
       ...unsaved.map((each) => `leave ${describeVolume(each)} as it is, because it has no good backup`),
     ];
-    io.writeOut(`${[`To restore ${oneLine(id)}, this will:`, ...steps].join('\n  - ')}\nWhat was written since then is lost.\n`);
+    io.writeOut(
+      `${[`To restore ${oneLine(id)}, this will:`, ...steps].join('\n  - ')}\nWhat was written since then is lost.\n`,
+    );
     if (flags['dry-run'] === true) return 0;
     if (flags.yes !== true && io.isInputTerminal !== true)
       throw new Error('Nothing was changed. To restore without a terminal, pass -yes.');
@@ -77,7 +91,9 @@ export const backupsRestore = defineCommand({
       if (isRunning) io.writeOut(`Waiting for ${oneLine(id)} to start\n`);
       for (const volume of isRunning ? volumes : []) await awaitUser(session, volume);
     });
-    io.writeOut(`Restored ${oneLine(id)}${isRunning ? ', which runs again' : job.Stop ? ', which stays stopped' : ''}.\n`);
+    io.writeOut(
+      `Restored ${oneLine(id)}${isRunning ? ', which runs again' : job.Stop ? ', which stays stopped' : ''}.\n`,
+    );
     return 0;
   },
 });
@@ -112,7 +128,8 @@ async function chooseHeir(client: ApiClient, { job, nodes, wanted }: Placement, 
     .filter(({ Volumes }) => Object.keys(Volumes ?? {}).length > 0)
     .map((group) => ({ job, group, count: 1, followsVolumes: true, avoided: [] }));
   const found = await findRoom(client, demands, nodes.filter(takesWork));
-  if (typeof found === 'string') throw new Error(`Nothing was changed, because no node has room for the job:\n${found}`);
+  if (typeof found === 'string')
+    throw new Error(`Nothing was changed, because no node has room for the job:\n${found}`);
   return found;
 }
 

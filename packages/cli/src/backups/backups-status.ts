@@ -44,7 +44,16 @@ function formatStatus({ Keep, NextRun, Region, Apps, Volumes, OtherVolumes, ...s
     ]),
     formatTable(
       ['Backup Of', 'Last Good', 'Problem'],
-      [rowOf('the region', Region), ...Apps.map((app) => rowOf(`${app.Namespace}/${app.Name}`, app)), ...Volumes.map((each) => rowOf(oneLine(`volume ${each.Namespace && `${each.Namespace}/`}${each.Name} on ${each.NodeID.slice(0, 8)}`), each))],
+      [
+        rowOf('the region', Region),
+        ...Apps.map((app) => rowOf(`${app.Namespace}/${app.Name}`, app)),
+        ...Volumes.map((each) =>
+          rowOf(
+            oneLine(`volume ${each.Namespace && `${each.Namespace}/`}${each.Name} on ${each.NodeID.slice(0, 8)}`),
+            each,
+          ),
+        ),
+      ],
     ),
     ...(others.length === 0
       ? []

@@ -13,7 +13,9 @@ import { Readable } from 'node:stream';
 import { BackupWorld, OWNERS } from '../testing/backup-world.js';
 import { listTree, TREE, writeTree, type Listing } from '../testing/drawn-volumes.js';
 
-const [FIRST_SEED = 1, LAST_SEED = FIRST_SEED] = (process.env['STEPPE_TEST_BACKUP_SEEDS'] ?? '1-8').split('-').map(Number);
+const [FIRST_SEED = 1, LAST_SEED = FIRST_SEED] = (process.env['STEPPE_TEST_BACKUP_SEEDS'] ?? '1-8')
+  .split('-')
+  .map(Number);
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_, at) => FIRST_SEED + at);
 const HOUR_MS = 3_600_000;
 const NAMES = Object.values(OWNERS).flat();
@@ -159,7 +161,12 @@ class Model {
 
   async move({ fault: planned }: ValueOf<typeof MOVE>): Promise<void> {
     const old = this.states;
-    const hasMoved = await this.#withFault(planned, () => this.world.move().then(() => true, () => false));
+    const hasMoved = await this.#withFault(planned, () =>
+      this.world.move().then(
+        () => true,
+        () => false,
+      ),
+    );
     expect(this.states).toEqual(old);
     if (!hasMoved) await this.world.move();
     expect([this.states, NAMES.map((name) => this.world.shop.disks.pathsOf(name).length)]).toEqual([old, [1, 1, 1]]);
@@ -209,7 +216,7 @@ class Model {
 const equals = (a: unknown, b: unknown): boolean => JSON.stringify(sorted(a)) === JSON.stringify(sorted(b));
 const sorted = (listing: unknown): unknown => Object.entries(listing ?? {}).sort(([a], [b]) => (a < b ? -1 : 1));
 const nameOf = ({ file }: StoredBackup): string =>
-  file.startsWith('host+') ? 'db' : OWNERS.shop[Number(file.includes('files'))] ?? '';
+  file.startsWith('host+') ? 'db' : (OWNERS.shop[Number(file.includes('files'))] ?? '');
 
 /** Picks one file below a directory, if it has any. */
 function pickFile(directory: string, at: number): readonly string[] {
@@ -230,9 +237,17 @@ async function* cut(chunks: Chunks, error?: Error): Chunks {
 
 /** Each transaction changes every page of the database, and keeps its sum at zero. */
 async function* whileWriting(path: string, chunks: Chunks): Chunks {
-  const writer = spawn('sqlite3', ['-cmd', '.timeout 60000', join(path, 'busy.db')], { stdio: ['pipe', 'pipe', 'ignore'] });
+  const writer = spawn('sqlite3', ['-cmd', '.timeout 60000', join(path, 'busy.db')], {
+    stdio: ['pipe', 'pipe', 'ignore'],
+  });
   const transaction = 'PRAGMA cache_size = 5; UPDATE t SET n = n + iif(rowid <= 1000, 1, -1); SELECT 1;\n';
-  new Readable({ read(): void { this.push(transaction); } }).pipe(writer.stdin).on('error', () => undefined);
+  new Readable({
+    read(): void {
+      this.push(transaction);
+    },
+  })
+    .pipe(writer.stdin)
+    .on('error', () => undefined);
   try {
     await once(writer.stdout, 'data');
     yield* chunks;
@@ -247,7 +262,11 @@ afterEach(() => void jest.restoreAllMocks());
 const hasPeers = hasRestic && programOnPath('sqlite3') !== undefined && process.getuid?.() === 0;
 
 for (const seed of SEEDS)
-  skipUnless(test, hasPeers, 'it needs root, restic and sqlite3')(`the history of seed ${seed} keeps the rules`, async () => {
+  skipUnless(
+    test,
+    hasPeers,
+    'it needs root, restic and sqlite3',
+  )(`the history of seed ${seed} keeps the rules`, async () => {
     const [history] = fc.sample(HISTORY, { seed, numRuns: 1, unbiased: true }) as [ValueOf<typeof HISTORY>];
     const { command, keepDaily, timeZone, journal, steps } = history;
     const world = await BackupWorld.create(command[0], { keepDaily, keepWeekly: 0, keepMonthly: 0, timeZone });

@@ -46,7 +46,9 @@ export async function withClusterBackup<T>(
   const restic = await Restic.open(repository, { environment: io.environment });
   const listing = await restic.list();
   const stored = chooseBackup(listing, wanted, CLUSTER_FILE);
-  const next = listing.backups.find(({ file, host, timeMs }) => file === CLUSTER_FILE && host === stored.host && timeMs > stored.timeMs);
+  const next = listing.backups.find(
+    ({ file, host, timeMs }) => file === CLUSTER_FILE && host === stored.host && timeMs > stored.timeMs,
+  );
   if (stored.file !== CLUSTER_FILE)
     throw new Error(`${wanted} is a backup of ${describeFile(stored.file)}, and not of the cluster`);
   io.writeOut(`Reading ${describeBackup(stored)}.\n`);

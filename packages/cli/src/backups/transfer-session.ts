@@ -36,7 +36,10 @@ export async function* trackProgress(io: CliIo, label: string, chunks: Chunks): 
 }
 
 /** Runs a restore or a move. Ctrl-C aborts its signal, so that it can release what it has not changed. */
-export async function withTransfers<T>({ flags, io }: Source, use: (session: TransferSession) => Promise<T>): Promise<T> {
+export async function withTransfers<T>(
+  { flags, io }: Source,
+  use: (session: TransferSession) => Promise<T>,
+): Promise<T> {
   const clientFor = (namespace: string): ApiClient => createCommandClient({ flags: { ...flags, namespace }, io });
   const stop = new AbortController();
   const stopListening = io.onInterrupt(() => stop.abort(new Error('The command was interrupted.')));

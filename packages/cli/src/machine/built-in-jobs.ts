@@ -31,7 +31,11 @@ export async function readPinnedJobs(client: ApiClient, nodeId: string): Promise
   return { ingress: await read(INGRESS_JOB), watcher: await read(WATCHER_JOB), backups: await read(BACKUPS_JOB) };
 }
 
-export function serviceSteps({ ingress, watcher }: PinnedJobs, heir: NodeListStub, io: CliIo): readonly (Step | false)[] {
+export function serviceSteps(
+  { ingress, watcher }: PinnedJobs,
+  heir: NodeListStub,
+  io: CliIo,
+): readonly (Step | false)[] {
   const [name, node] = [oneLine(heir.Name), heir.ID];
   const moveIngress = async (): Promise<void> => {
     const { driver, namespaces: [namespace = 'default'] = [] } = ingressSettingsOf(ingress) ?? {};
@@ -47,7 +51,8 @@ export function serviceSteps({ ingress, watcher }: PinnedJobs, heir: NodeListStu
     ingress !== undefined && { text: `move the ingress to ${name}. Point your domains there`, run: moveIngress },
     watcher !== undefined && {
       text: `move the notifications to ${name}`,
-      run: () => attempt(`notifications enable -node=${node}`, io, () => runCommand(notificationsEnable, [`-node=${node}`], io)),
+      run: () =>
+        attempt(`notifications enable -node=${node}`, io, () => runCommand(notificationsEnable, [`-node=${node}`], io)),
     },
   ];
 }

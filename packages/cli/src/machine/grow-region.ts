@@ -22,7 +22,8 @@ export async function growRegion(flags: FlagValues<typeof SSH_FLAGS>, io: CliIo)
   if (target === undefined || destination === undefined) return;
   await changeMachines([destination], workstation, async ([machine]) => {
     const access = checkAccess(machine, target);
-    if (typeof access === 'string') throw new Error(`Nothing was changed, because a second server needs etcd. ${access}`);
+    if (typeof access === 'string')
+      throw new Error(`Nothing was changed, because a second server needs etcd. ${access}`);
     const packages = missingPackages(destination, machine.facts, { etcd: true, tasks: false, firewall: false });
     return planOf(`A second server needs etcd, so on ${oneLine(target.name)} (${destination}), this will first:`, [
       ...installationSteps(machine, { packages, release: undefined, parts: [] }, io),

@@ -74,11 +74,18 @@ export function activationStep(machine: Machine, name: string, io: CliIo): Step 
 
 /** Installs a program on the machine. */
 export const traefikHost = ({ shell }: Machine, io: CliIo): TraefikHost => ({
-  has: (path) => shell.run('find Traefik', script('install', ['test', '-e', path])).then(() => true, () => false),
+  has: (path) =>
+    shell.run('find Traefik', script('install', ['test', '-e', path])).then(
+      () => true,
+      () => false,
+    ),
   install: async (path, program) => {
     const digest = createHash('sha256').update(program).digest('hex');
     const call = script('install', ['put_program', path, program.length, digest]);
-    await shell.run('install Traefik', call, { input: Readable.from([program]), onLine: (line) => io.writeOut(`  ${line}\n`) });
+    await shell.run('install Traefik', call, {
+      input: Readable.from([program]),
+      onLine: (line) => io.writeOut(`  ${line}\n`),
+    });
   },
 });
 

@@ -117,7 +117,11 @@ export const machineAdd = defineCommand({
     // The backup is read here, so that the machine needs neither restic nor the credentials of the repository.
     return withClusterBackup(flags.restore, { flags, io }, (fetched) => {
       const firstServerFlags = { single: fetched.backup.keys.SingleServer, ...flags, 'new-cluster': true };
-      return addMachine(destination, firstServerFlags, io, { ...fetched, replaces: flags.replace === true, isAllLost: flags['all-lost'] === true });
+      return addMachine(destination, firstServerFlags, io, {
+        ...fetched,
+        replaces: flags.replace === true,
+        isAllLost: flags['all-lost'] === true,
+      });
     });
   },
 });

@@ -1,5 +1,11 @@
 import type { ApiClient } from '@steppe/api';
-import { findTraefikPath, readStoredSecrets, readTraefik, TRAEFIK_FILE, type Chunks } from '@steppe/operations/backups/internal';
+import {
+  findTraefikPath,
+  readStoredSecrets,
+  readTraefik,
+  TRAEFIK_FILE,
+  type Chunks,
+} from '@steppe/operations/backups/internal';
 import { errorMessage } from '@steppe/values';
 import { buffer } from 'node:stream/consumers';
 import { warnTo } from '../app/event-printer.js';

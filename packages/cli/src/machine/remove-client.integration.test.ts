@@ -113,7 +113,9 @@ test('volumes move with what was written during the first copy, also after an in
 
   await shop.succeed('machine remove -yes web');
   expect((await shop.record()).Volumes).toMatchObject([{ NodeID: heir.id }]);
-  expect(shop.disks.pathsOf('steppe-shop--data').map((path) => readdirSync(path))).toEqual([['early', 'late1', 'late2']]);
+  expect(shop.disks.pathsOf('steppe-shop--data').map((path) => readdirSync(path))).toEqual([
+    ['early', 'late1', 'late2'],
+  ]);
   expect((await shop.succeed('app status')).out).toMatch(/Health += healthy/);
 });
 

@@ -66,13 +66,17 @@ export async function planMove(request: Request): Promise<Succession> {
     feasible.size === 0 && candidates.length > 0
       ? 'Every other node has files of its own in a volume with the name of one that would move.'
       : await findRoom(client, work.demands, [...feasible.keys()]);
-  const stuck = work.fixed.find(({ name, isInUse }) => isInUse && !others.some(({ HostVolumes }) => HostVolumes?.[name]));
+  const stuck = work.fixed.find(
+    ({ name, isInUse }) => isInUse && !others.some(({ HostVolumes }) => HostVolumes?.[name]),
+  );
   if (!force && needsHeir && typeof found === 'string')
     throw new Error(
       `Nothing was changed, because its work cannot move:\n${found}\nAdd a machine with \`steppe machine add\`, or stop the jobs. ${FORCE}`,
     );
   if (!force && stuck !== undefined)
-    throw new Error(`Nothing was changed, because several namespaces write to ${describeVolume(stuck)}, and no other node has it. ${FORCE}`);
+    throw new Error(
+      `Nothing was changed, because several namespaces write to ${describeVolume(stuck)}, and no other node has it. ${FORCE}`,
+    );
   // Data moves even if there is no room to run its jobs.
   const heir = typeof found === 'string' ? [...feasible.keys()][0] : found;
   const moves = (heir && feasible.get(heir)) ?? [];
@@ -104,26 +108,37 @@ export async function planRecovery(request: Request): Promise<Succession> {
   const { client, io, force = false, untilMs = Infinity } = request;
   const { work, pinned, candidates, others } = await survey(request);
   const repository = work.volumes.length === 0 ? undefined : (await readStoredSecrets(client))?.repository;
-  const opened = await (repository && listOwnBackups(repository, client, io).catch((error: unknown) => {
-    if (!force) throw new Error(`Nothing was changed. ${errorMessage(error)}\n${FORCE}`, { cause: error });
-  }));
+  const opened = await (repository &&
+    listOwnBackups(repository, client, io).catch((error: unknown) => {
+      if (!force) throw new Error(`Nothing was changed. ${errorMessage(error)}\n${FORCE}`, { cause: error });
+    }));
   const wanted = work.volumes.map((each) => {
     const { volume, namespace } = each;
     const line = [...(volume.id === '' ? [] : [volume]), ...[successorOf(work, each) ?? []].flat()];
     return { ...volume, namespace, line, sources: [volume] };
   });
   const backups = opened?.listing.backups.filter(({ timeMs }) => timeMs <= untilMs) ?? [];
-  const { restores, unsaved } = planRestore(wanted, { backups, unreadable: opened?.listing.unreadable ?? [], nodes: others }, 'latest');
+  const { restores, unsaved } = planRestore(
+    wanted,
+    { backups, unreadable: opened?.listing.unreadable ?? [], nodes: others },
+    'latest',
+  );
   const isFree = (node: NodeListStub): boolean =>
     restores.every(({ wanted: { name }, volume }) => (volume ? volume.nodeId === node.ID : !node.HostVolumes?.[name]));
   const usable = candidates.filter(isFree);
-  const found = await findRoom(client, work.demands.filter(({ followsVolumes }) => followsVolumes), usable);
+  const found = await findRoom(
+    client,
+    work.demands.filter(({ followsVolumes }) => followsVolumes),
+    usable,
+  );
   // Nothing can be kept running, so the data is restored even where there is no room for its jobs.
   const heir = typeof found === 'string' ? usable[0] : found;
   const losses = [...unsaved, ...work.fixed].map((volume) => `${describeVolume(volume)}, which is not restored`);
   if (heir === undefined || opened === undefined) {
     if (!force && restores.length > 0)
-      throw new Error(`Nothing was changed, because no node can take its volumes. Add one with \`steppe machine add\`. ${FORCE}`);
+      throw new Error(
+        `Nothing was changed, because no node can take its volumes. Add one with \`steppe machine add\`. ${FORCE}`,
+      );
     losses.push(...restores.map((each) => `${describeVolume(each.wanted)}, until \`steppe backups restore\``));
     if (heir === undefined && pinned.ingress) losses.push('the ingress, until `steppe ingress enable -node=NODE`');
   }
@@ -161,15 +176,24 @@ async function survey({ client, nodeId, to }: Request): Promise<Survey> {
   const others = nodes.filter(({ ID }) => ID !== nodeId);
   const memoryOf = ({ NodeResources }: NodeListStub): number => NodeResources?.Memory.MemoryMB ?? 0;
   const candidates = others
-    .filter((node) => takesWork(node) && (to === undefined || node.Name === to || (to !== '' && node.ID.startsWith(to))))
+    .filter(
+      (node) => takesWork(node) && (to === undefined || node.Name === to || (to !== '' && node.ID.startsWith(to))),
+    )
     .toSorted((a, b) => memoryOf(b) - memoryOf(a));
   if (to !== undefined && candidates.length !== 1)
-    throw new Error(`-to must name one other node that is ready and eligible, and ${goQuote(to)} does not; see \`steppe node status\`.`);
+    throw new Error(
+      `-to must name one other node that is ready and eligible, and ${goQuote(to)} does not; see \`steppe node status\`.`,
+    );
   const work = await readNodeWork(client, { nodeId, node: nodes.find(({ ID }) => ID === nodeId) }, isBuiltIn);
   return { work, others, candidates, pinned: await readPinnedJobs(client, nodeId) };
 }
 
-async function awaitUsers(session: TransferSession, all: readonly VolumeAddress[], work: NodeWork, io: CliIo): Promise<void> {
+async function awaitUsers(
+  session: TransferSession,
+  all: readonly VolumeAddress[],
+  work: NodeWork,
+  io: CliIo,
+): Promise<void> {
   const used = all.filter(({ name }) => work.volumes.some(({ volume, isInUse }) => isInUse && volume.name === name));
   if (used.length > 0) io.writeOut('Waiting for the jobs to start\n');
   for (const volume of used) await awaitUser(session, volume);

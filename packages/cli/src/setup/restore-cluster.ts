@@ -25,7 +25,11 @@ export function restoreCluster(
       await makeDirectoryDurably(dirname(path));
       await replaceFile(path, program, { mode: 0o755 });
     };
-    await provideTraefik(createCommandClient({ flags: {}, io: own }), { has: async (path) => existsSync(path), install }, own);
+    await provideTraefik(
+      createCommandClient({ flags: {}, io: own }),
+      { has: async (path) => existsSync(path), install },
+      own,
+    );
     await removeLostMachines(own, untilMs);
   });
 }

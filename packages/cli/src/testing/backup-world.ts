@@ -47,7 +47,9 @@ export class BackupWorld {
     await shop.addVolume('db');
     const db = { Type: 'host', Source: 'db', AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' };
     const Tasks = [{ Name: 'app', Driver: 'node', Config: { module: 'local/db.js' } }];
-    await shop.api.put('/v1/jobs', {}, { Job: { ID: 'db', TaskGroups: [{ Name: 'db', Volumes: { db }, Tasks }] } } as never);
+    await shop.api.put('/v1/jobs', {}, {
+      Job: { ID: 'db', TaskGroups: [{ Name: 'db', Volumes: { db }, Tasks }] },
+    } as never);
     const client = world.#connect(BACKUPS_JOB.namespace);
     await ensureNamespace(client, BACKUPS_JOB.namespace, '');
     const program = { source: 'https://example.com/program.tgz', module: 'main.mjs' };
@@ -96,7 +98,11 @@ export class BackupWorld {
     const heir = server.nodes.find(({ id }) => id !== all[0]?.nodeId)?.id ?? '';
     const moves = all
       .filter(({ nodeId }) => nodeId !== heir)
-      .map((from) => ({ from, namespace: 'default', to: all.find(({ name, nodeId }) => name === from.name && nodeId === heir) }));
+      .map((from) => ({
+        from,
+        namespace: 'default',
+        to: all.find(({ name, nodeId }) => name === from.name && nodeId === heir),
+      }));
     const session: TransferSession = {
       client: this.#connect('default'),
       clientFor: this.#connect,
@@ -113,10 +119,14 @@ export class BackupWorld {
     const shared = join(this.shop.disks.allocDirectory(url.pathname.split('/')[4] ?? ''), 'alloc');
     const cwd = createTempDirectory();
     mkdirSync(shared, { recursive: true });
-    const task = createServer((connection) => connection.on('error', () => undefined).resume()).listen(join(cwd, 'run.sock'));
+    const task = createServer((connection) => connection.on('error', () => undefined).resume()).listen(
+      join(cwd, 'run.sock'),
+    );
     const env = { PATH: process.env['PATH'], NOMAD_ALLOC_DIR: shared };
     const child = spawn(process.execPath, [HELPER, ...words.slice(words.indexOf('backup'))], { cwd, env });
-    child.stdout.on('data', (data: Buffer) => socket.send(JSON.stringify({ stdout: { data: data.toString('base64') } })));
+    child.stdout.on('data', (data: Buffer) =>
+      socket.send(JSON.stringify({ stdout: { data: data.toString('base64') } })),
+    );
     socket.on('message', (data: Buffer) => void (data.includes('"close"') && child.stdin.end()));
     socket.on('close', () => child.kill('SIGKILL'));
     child.on('close', (code) => {

@@ -3,7 +3,18 @@ import fc from 'fast-check';
 import { createHash } from 'node:crypto';
 import * as fs from 'node:fs';
 
-const NAMES = ['a', 'b c', '-rf', '\u00FF\u00FE', 'new\nline', '..x', 'x-wal', 'back\\slash', 'n'.repeat(255), 'p'.repeat(99)];
+const NAMES = [
+  'a',
+  'b c',
+  '-rf',
+  '\u00FF\u00FE',
+  'new\nline',
+  '..x',
+  'x-wal',
+  'back\\slash',
+  'n'.repeat(255),
+  'p'.repeat(99),
+];
 const SIZES = [0, 1, 511, 512, 5_000, 600_000];
 const TARGETS = ['a', '/etc/passwd', '../../..', 't'.repeat(300)];
 /** The listing leaves out what the node keeps in a volume, and the database, which has a check of its own. */
@@ -50,7 +61,8 @@ export function writeTree(root: string, tree: Tree): void {
   }
 }
 
-const isFileAt = (root: string, path: Buffer): boolean => [...walk(root)].some(([, each, stats]) => stats.isFile() && each.equals(path));
+const isFileAt = (root: string, path: Buffer): boolean =>
+  [...walk(root)].some(([, each, stats]) => stats.isFile() && each.equals(path));
 
 function remove(path: string): void {
   const stats = fs.lstatSync(bytesOf(path), { throwIfNoEntry: false });
@@ -72,7 +84,9 @@ function* walk(root: string, prefix = ''): Generator<readonly [string, Buffer, f
 export function listTree(root: string, { hasOwners }: { readonly hasOwners: boolean }): Listing {
   const entries = Array.from(walk(root), ([name, path, stats]) => {
     const target = stats.isSymbolicLink() ? fs.readlinkSync(path, 'latin1') : '';
-    const content = stats.isFile() ? `${createHash('sha1').update(fs.readFileSync(path)).digest('hex')} ${stats.nlink}` : target;
+    const content = stats.isFile()
+      ? `${createHash('sha1').update(fs.readFileSync(path)).digest('hex')} ${stats.nlink}`
+      : target;
     return [name, `${stats.mode.toString(8)} ${hasOwners ? `${stats.uid}:${stats.gid}` : ''} ${content}`];
   });
   return Object.fromEntries(entries) as Listing;

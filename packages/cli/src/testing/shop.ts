@@ -228,7 +228,12 @@ export class Shop {
   }
 
   /** Creates a volume behind the back of the app. @returns its ID */
-  async addVolume(Name: string, { id: NodeID } = this.node, Namespace = 'default', Parameters: Strings = {}): Promise<string> {
+  async addVolume(
+    Name: string,
+    { id: NodeID } = this.node,
+    Namespace = 'default',
+    Parameters: Strings = {},
+  ): Promise<string> {
     const capability = { AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
     const Volume = { Name, NodeID, Namespace, Parameters, RequestedCapabilities: [capability] };
     return (await this.api.put('/v1/volume/host/create', { namespace: Namespace }, { Volume })).Volume.ID;

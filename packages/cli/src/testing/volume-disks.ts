@@ -90,7 +90,8 @@ export class VolumeDisks {
     const [name = '', part] = pathname.split('/').slice(4).map(decodeURIComponent);
     const transfers = this.#transfersOf(query.get('node_id') ?? '');
     const volume = transfers.find(name);
-    if (volume === undefined || volume.created?.id !== query.get('volume_id')) return void response.writeHead(409).end();
+    if (volume === undefined || volume.created?.id !== query.get('volume_id'))
+      return void response.writeHead(409).end();
     if (part === undefined) {
       const { isDirectory: IsDirectory, isEmpty: IsEmpty, isHeld: IsHeld, users } = await transfers.status(volume);
       return void response.end(JSON.stringify({ IsDirectory, IsEmpty, IsHeld, Allocations: users }));
@@ -123,7 +124,9 @@ export class VolumeDisks {
         id: allocation.id,
         assigned: { allocation },
         isTerminal: isClientTerminal(allocation),
-        group: jobOfAllocation(state.snapshot(), allocation)?.taskGroups.find(({ name }) => name === allocation.taskGroup),
+        group: jobOfAllocation(state.snapshot(), allocation)?.taskGroups.find(
+          ({ name }) => name === allocation.taskGroup,
+        ),
       }));
     return new VolumeTransfers({
       volumes: { all: Object.fromEntries(offered), isMissing: () => Promise.resolve(false) },

@@ -21,7 +21,10 @@ const LAUNCH_SLACK_MS = 60_000;
 
 /** The record of a volume is stored in the namespace of the backups, as if it belonged to an app with this name. */
 export const volumeRecordName = ({ namespace, name, origin }: KnownVolume): string =>
-  `volume-${createHash('sha256').update(JSON.stringify([namespace, name, origin])).digest('hex').slice(0, 16)}`;
+  `volume-${createHash('sha256')
+    .update(JSON.stringify([namespace, name, origin]))
+    .digest('hex')
+    .slice(0, 16)}`;
 
 export interface RecordKey {
   readonly namespace: string;

@@ -67,7 +67,9 @@ export async function readBackupsStatus(client: ApiClient): Promise<BackupsStatu
     Running: records.runs.some(({ Status }) => Status === 'running'),
     NextRun: timeOf(nextRunMs(settings)),
     Region: resultOf(records.region, judgeRegion(records, nowMs)),
-    Apps: targets.flatMap((each) => ('app' in each ? { Namespace: each.namespace, Name: each.app, ...judge(each) } : [])),
+    Apps: targets.flatMap((each) =>
+      'app' in each ? { Namespace: each.namespace, Name: each.app, ...judge(each) } : [],
+    ),
     Volumes: targets.flatMap((each) =>
       'volume' in each
         ? { Namespace: each.namespace, Name: each.volume.name, NodeID: each.volume.nodeId, ...judge(each) }

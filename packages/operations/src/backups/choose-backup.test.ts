@@ -13,7 +13,7 @@ test('a backup is chosen only if the choice is clear', () => {
   expect(['latest', 'aa1', 'cc'].map((wanted) => chooseBackup(ALL, wanted, 'a').id)).toEqual(['aa22', 'aa11', 'cc11']);
   expect(() => chooseBackup(ALL, 'latest', 'b')).toThrow('Several regions');
   expect(() => chooseBackup(ALL, 'aa', 'a')).toThrow('Several backups');
-  expect(() => chooseBackup(ALL, 'latest', 'c')).toThrow('has no backup of c');
+  expect(() => chooseBackup(ALL, 'latest', 'c')).toThrow('has no good backup of c');
   expect(() => chooseBackup(ALL, '', 'a')).toThrow('has no backup');
 });
 

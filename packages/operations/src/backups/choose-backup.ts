@@ -17,7 +17,9 @@ export function chooseBackup({ backups, unreadable }: BackupListing, wanted: str
       `${describeUnreadable(unreadable)}, so the backup that you want may be missing. Try again, or name another; ${advice}`,
     );
   if (newest === undefined)
-    throw new Error(`The repository has no ${isLatest ? `good backup of ${describeFile(file)}` : `backup "${wanted}"`}; ${advice}`);
+    throw new Error(
+      `The repository has no ${isLatest ? `good backup of ${describeFile(file)}` : `backup "${wanted}"`}; ${advice}`,
+    );
   if (!isLatest && matches.length > 1) throw new Error(`Several backups have an ID that begins with "${wanted}"`);
   if (matches.some(({ host }) => host !== newest.host))
     throw new Error(`Several regions have stored ${describeFile(file)} in the repository, so name a backup; ${advice}`);

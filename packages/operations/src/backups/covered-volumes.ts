@@ -69,7 +69,9 @@ export async function surveyVolumes(client: ApiClient, { exclude, recorded }: Sc
     return app === undefined ? [] : [{ namespace, app }];
   });
   const apps: AppTarget[] = [];
-  for (const [label, record] of new Map([...owners, ...recorded].map((each) => [keyOf(each.namespace, each.app), each]))) {
+  for (const [label, record] of new Map(
+    [...owners, ...recorded].map((each) => [keyOf(each.namespace, each.app), each]),
+  )) {
     const { namespace, app } = record;
     const job = await unlessMissing(client.get('/v1/job/{id}', { namespace, id: app }));
     const sources = ownSourcesOf(job).filter(

@@ -45,7 +45,13 @@ export { findTraefikPath, readTraefik } from './traefik-copy.js';
 export { awaitUser } from '../volumes/await-users.js';
 export { findRoom, takesWork, type Demand } from '../volumes/find-room.js';
 export { moveVolumes, type Move } from '../volumes/move-volumes.js';
-export { applyRestores, nameBackup, planRestore, type PlannedRestore, type WantedVolume } from '../volumes/restore-backups.js';
+export {
+  applyRestores,
+  nameBackup,
+  planRestore,
+  type PlannedRestore,
+  type WantedVolume,
+} from '../volumes/restore-backups.js';
 export type { TransferSession } from '../volumes/transfer-session.js';
 export { cancelHold, listWantedVolumes, type JobName } from '../volumes/volumes-of-job.js';
 export { planMoves, readNodeWork, successorOf, type NodeWork } from '../volumes/volumes-of-node.js';

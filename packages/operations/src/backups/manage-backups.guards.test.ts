@@ -58,7 +58,10 @@ test.each([
   'the problem is "%s" at %d ms after the due time, with a lock since %s and the runs %j',
   (cause, nowMs, lockedSinceMs, runs) => {
     const region = { namespace: '', app: '', dueMs: 0, lockedSinceMs };
-    const problem = judgeRegion({ region, apps: [], volumes: [], runs: runs.map((Status) => ({ Status }) as never) }, nowMs);
+    const problem = judgeRegion(
+      { region, apps: [], volumes: [], runs: runs.map((Status) => ({ Status }) as never) },
+      nowMs,
+    );
     expect(problem?.cause).toEqual(cause && expect.stringContaining(cause));
   },
 );

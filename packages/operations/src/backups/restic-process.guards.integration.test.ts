@@ -7,10 +7,10 @@ import type { Chunks } from './restic-process.js';
 import { Restic } from './restic.js';
 
 /** Installs a `restic` that logs its arguments, opens any repository unless `onOpen` fails, and runs a script otherwise. */
-function installRestic(script: string, onOpen = 'true') {
+function installRestic(script: string, onOpen = 'true', version = '0.14.0') {
   const directory = createTempDirectory();
   const log = join(directory, 'log');
-  const program = `#!/bin/sh\necho "$*" >>${log}\ncase "$*" in *'cat config') ${onOpen} ;; *) ${script} ;; esac\n`;
+  const program = `#!/bin/sh\necho "$*" >>${log}\ncase "$*" in *version) echo restic ${version} ;; *'cat config') ${onOpen} ;; *) ${script} ;; esac\n`;
   writeFileSync(join(directory, 'restic'), program, { mode: 0o755 });
   const repository = { url: directory, passphrase: 'secret', credentials: {} };
   return {
@@ -52,7 +52,8 @@ test('a file is not marked as complete if restic succeeds before the end of its 
 
 test('a backup is read only with the size that was stored', async () => {
   const restic = await installRestic('[ "$4 $5 $6" = "dump id /a" ] && printf data').open();
-  const read = (bytes: number) => text(restic.read({ id: 'id', file: 'a', host: '', timeMs: 0, isTorn: false, markId: '', bytes }));
+  const read = (bytes: number) =>
+    text(restic.read({ id: 'id', file: 'a', host: '', timeMs: 0, isTorn: false, markId: '', bytes }));
   expect(await read(4)).toBe('data');
   for (const bytes of [3, 5]) await expect(read(bytes)).rejects.toThrow(`4 bytes of the backup, instead of ${bytes}`);
 });
@@ -67,4 +68,8 @@ test('a repository is created only if it is absent, and only on request', async 
   const locked = installRestic('true', 'echo "wrong password or no key found" >&2; exit 1');
   await expect(locked.open({ creates: true })).rejects.toThrow('the passphrase is wrong');
   expect(locked.countCalls(' init')).toBe(0);
+});
+
+test('a restic that is too old is refused', async () => {
+  await expect(installRestic('true', 'true', '0.12.1').open()).rejects.toThrow('backups need 0.14 or newer');
 });

@@ -21,7 +21,8 @@ const MAX_MESSAGES = 8_000;
 const GRACE_MS = 5_000;
 /** restic repeats a request for minutes, even if the storage has refused it. */
 const RETRY = / returned error, retrying after [\w.\u00B5]{1,30}: (.{0,1000})\n/g;
-const REFUSAL = /access denied|signature|access key|bucket does not exist|free drive|insufficient storage|quota|cap exceeded/i;
+const REFUSAL =
+  /access denied|signature|access key|bucket does not exist|free drive|insufficient storage|quota|cap exceeded/i;
 const MAX_FUTILE_RETRIES = 3;
 
 export class ResticFailure extends Error {

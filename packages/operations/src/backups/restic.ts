@@ -135,7 +135,11 @@ export class Restic {
     await backUp(file, [DATA_TAG, pair], counted());
     if (this.options.readsBack === true) for await (const _ of this.#dump([`--tag=${pair}`, 'latest'], file, bytes));
     const facts = [`bytes=${bytes}`, ...(digest ? [`digest=${digest}`] : [])];
-    await backUp('complete', [isTorn?.() === true ? TORN_TAG : MARK_TAG, pair, ...facts], Readable.from([Buffer.from('complete\n')]));
+    await backUp(
+      'complete',
+      [isTorn?.() === true ? TORN_TAG : MARK_TAG, pair, ...facts],
+      Readable.from([Buffer.from('complete\n')]),
+    );
     return bytes;
   }
 
@@ -265,6 +269,8 @@ function pairsIn(all: readonly Snapshot[]): readonly { readonly data: Snapshot; 
   const marks = new Map(all.filter(({ tags }) => isMark(tags)).map((mark) => [tagOf(mark, 'pair'), mark]));
   return all.flatMap((data) => {
     const mark = marks.get(tagOf(data, 'pair'));
-    return mark !== undefined && data.tags.includes(DATA_TAG) && !data.tags.includes(REPAIRED_TAG) ? [{ data, mark }] : [];
+    return mark !== undefined && data.tags.includes(DATA_TAG) && !data.tags.includes(REPAIRED_TAG)
+      ? [{ data, mark }]
+      : [];
   });
 }

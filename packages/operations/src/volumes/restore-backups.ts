@@ -68,9 +68,12 @@ export function planRestore(
     return lists.find((list) => list.some((each) => each === chosen)) ?? lists.find(({ length }) => length > 0) ?? [];
   });
   if (typeof chosen !== 'string' && !choices.flat().includes(chosen))
-    throw new Error(`That is a backup of ${describeFile(chosen.file)}. To restore other data, name its owner with -from.`);
+    throw new Error(
+      `That is a backup of ${describeFile(chosen.file)}. To restore other data, name its owner with -from.`,
+    );
   const newestMs = choices.flatMap((list) => list.at(-1)?.timeMs ?? []);
-  const timeMs = typeof chosen !== 'string' ? chosen.timeMs : chosen === 'latest' ? Math.max(...newestMs) : Math.min(...newestMs);
+  const timeMs =
+    typeof chosen !== 'string' ? chosen.timeMs : chosen === 'latest' ? Math.max(...newestMs) : Math.min(...newestMs);
   const distanceOf = (backup: StoredBackup): number => Math.abs(backup.timeMs - timeMs);
   const restores = all.flatMap((wanted, at): PlannedRestore[] => {
     const [backup] = (choices[at] ?? []).toSorted((a, b) => distanceOf(a) - distanceOf(b));

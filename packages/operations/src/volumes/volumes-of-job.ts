@@ -43,7 +43,9 @@ export async function listWantedVolumes(
       const line = all.filter((each) => each.origin === origin);
       // A job with one volume of the name may also get the backups of a volume that was deleted and created again.
       const scopes = origins.length === 1 ? [origin, undefined] : [origin];
-      const own = scopes.flatMap((each) => [namespace, ''].map((within) => ({ name, namespace: within, origin: each })));
+      const own = scopes.flatMap((each) =>
+        [namespace, ''].map((within) => ({ name, namespace: within, origin: each })),
+      );
       const sources = from === undefined ? own : foreign ? [{ name: foreign, namespace: from.namespace }] : [];
       wanted.push({ name, namespace, origin, line, sources });
     }
@@ -57,7 +59,9 @@ async function findConfigured(
   nodes: readonly NodeListStub[],
   name: string,
 ): Promise<readonly KnownVolume[]> {
-  const found: KnownVolume[] = nodes.flatMap(configuredVolumesOf).filter((each) => each.name === name && !each.isReadOnly);
+  const found: KnownVolume[] = nodes
+    .flatMap(configuredVolumesOf)
+    .filter((each) => each.name === name && !each.isReadOnly);
   for (const { ID, StatusDescription } of nodes) {
     if (!decodeNodeNotices(StatusDescription).some(({ kind }) => kind === 'held-volume')) continue;
     const volume = configuredVolume(name, ID);

@@ -72,7 +72,9 @@ async function findWanted(
   all: readonly Allocation[],
   isMovedApart: (job: Job) => boolean,
 ): Promise<readonly Allocation[]> {
-  const last = new Map(all.toSorted((a, b) => a.CreateIndex - b.CreateIndex).map((each) => [`${each.Namespace}/${each.Name}`, each]));
+  const last = new Map(
+    all.toSorted((a, b) => a.CreateIndex - b.CreateIndex).map((each) => [`${each.Namespace}/${each.Name}`, each]),
+  );
   const wanted: Allocation[] = [];
   for (const allocation of last.values()) {
     const { Namespace: namespace, JobID: id, Name, NextAllocation } = allocation;
@@ -96,7 +98,9 @@ async function demandsOf(
     const { Namespace: namespace, JobID: id, TaskGroup, NodeID, Job: job } = allocation;
     const [key, group] = [JSON.stringify([namespace, id, TaskGroup]), groupOf(allocation)];
     if (!job || group === undefined) continue;
-    const isSpread = [job, group].some(({ Constraints }) => Constraints?.some(({ Operand }) => Operand === 'distinct_hosts'));
+    const isSpread = [job, group].some(({ Constraints }) =>
+      Constraints?.some(({ Operand }) => Operand === 'distinct_hosts'),
+    );
     const siblings = isSpread ? ((await client.get('/v1/job/{id}/allocations', { namespace, id })) ?? []) : [];
     const taken = siblings.filter((each) => each.TaskGroup === TaskGroup && each.ClientStatus === 'running');
     demands.set(key, {

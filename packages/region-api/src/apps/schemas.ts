@@ -74,7 +74,10 @@ export const APP = named(
   ),
 );
 
-export const UPDATE_REQUEST = objectOf({}, { InitialValues: INITIAL_VALUES, Volumes: VOLUMES, SucceededSteps: listOf(TEXT) });
+export const UPDATE_REQUEST = objectOf(
+  {},
+  { InitialValues: INITIAL_VALUES, Volumes: VOLUMES, SucceededSteps: listOf(TEXT) },
+);
 
 export const RELEASE_REQUEST = objectOf(
   { CronJobs: listOf(accepted(JOB_WIRE)), Job: accepted(JOB_WIRE), JobModifyIndex: INTEGER, Kind: KIND, Spec: SPEC },

@@ -8,7 +8,8 @@ export type PaxRecords = ReadonlyMap<string, string>;
 export const UNCHANGED_KEY = 'STEPPE.unchanged';
 
 /** The other keys describe the names of owners and extended attributes, which are not unpacked. */
-const USED = /^(?:path|linkpath|size|mtime|uid|gid|STEPPE\.unchanged|GNU\.volume\.filename|GNU\.sparse\.(?:major|minor|name|size|realsize|map))$/;
+const USED =
+  /^(?:path|linkpath|size|mtime|uid|gid|STEPPE\.unchanged|GNU\.volume\.filename|GNU\.sparse\.(?:major|minor|name|size|realsize|map))$/;
 const MAX_GLOBAL_BYTES = 4_096;
 
 /** Parses records of the form `LENGTH KEY=VALUE\n`. */

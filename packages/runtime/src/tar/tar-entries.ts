@@ -1,6 +1,13 @@
 import { displayPath, type Piece, type TarEntry } from './archive-entry.js';
 import { readLayout, type Region } from './file-layout.js';
-import { decimalSize, parsePaxRecords, UNCHANGED_KEY, withGlobalRecords, withRecords, type PaxRecords } from './pax-records.js';
+import {
+  decimalSize,
+  parsePaxRecords,
+  UNCHANGED_KEY,
+  withGlobalRecords,
+  withRecords,
+  type PaxRecords,
+} from './pax-records.js';
 import { isHeader, parseHeader, textAt, type TarHeader } from './tar-header.js';
 import { BLOCK, corrupt, paddingOf, TarInput } from './tar-input.js';
 

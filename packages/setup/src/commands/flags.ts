@@ -56,7 +56,8 @@ export const INIT_FLAGS = {
   },
   'all-lost': {
     kind: 'bool',
-    usage: 'with -restore and -client: all machines of the backup are lost, so remove them, and restore their volumes and the ingress here',
+    usage:
+      'with -restore and -client: all machines of the backup are lost, so remove them, and restore their volumes and the ingress here',
   },
   'keys-from': {
     kind: 'string',

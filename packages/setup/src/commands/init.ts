@@ -73,7 +73,8 @@ export async function initCluster(
       await addLocalClient({ init: flags, server: installation.settings, administration }, host);
     }
     const situation = { serverName: installation.settings.name, isRemote: isRemote(host) };
-    const advice = backup && pending !== undefined && !flags['all-lost'] ? `${await returnAdvice(administration, situation)}\n` : '';
+    const advice =
+      backup && pending !== undefined && !flags['all-lost'] ? `${await returnAdvice(administration, situation)}\n` : '';
     if (isRemote(host)) {
       if (pending !== undefined) finishFounding(layout);
       if (advice !== '') host.print(advice);

@@ -157,7 +157,9 @@ export class ClientVolumeRoutes implements HttpRouteContribution {
     if (volume === undefined || (volume.created?.id ?? '') !== volumeId)
       throw agentError('VOLUME_TRANSFER_REFUSED', 'the node does not have the volume, or its directory is missing');
     return work(transfers, volume).catch((error: unknown) => {
-      throw isSteppeError(error, 'CLIENT_VOLUME_REFUSED') ? agentError('VOLUME_TRANSFER_REFUSED', error.message) : error;
+      throw isSteppeError(error, 'CLIENT_VOLUME_REFUSED')
+        ? agentError('VOLUME_TRANSFER_REFUSED', error.message)
+        : error;
     });
   }
 }

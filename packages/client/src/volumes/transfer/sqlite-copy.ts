@@ -49,7 +49,9 @@ export function isJournal(parent: Directory, name: BytePath): boolean {
 
 /** A database with a very long name has no journals, because their names would be too long. */
 const openNamed = (parent: Directory, name: BytePath): OpenFile | undefined =>
-  name.length > MAX_NAME_BYTES ? undefined : ifPresent(() => using(parent.entry(Buffer.from(name, 'latin1')), openFile));
+  name.length > MAX_NAME_BYTES
+    ? undefined
+    : ifPresent(() => using(parent.entry(Buffer.from(name, 'latin1')), openFile));
 
 /** One attempt to get a database and its journals as they were at one moment. */
 class DatabaseCopy {

@@ -167,7 +167,8 @@ export class VolumeTransfers {
   }
 }
 
-const refused = (reason: string, cause?: unknown): Error => clientError({ code: 'CLIENT_VOLUME_REFUSED' }, reason, cause);
+const refused = (reason: string, cause?: unknown): Error =>
+  clientError({ code: 'CLIENT_VOLUME_REFUSED' }, reason, cause);
 
 const withCause = (work: Promise<void>): Promise<void> =>
   work.catch((error: unknown) => {

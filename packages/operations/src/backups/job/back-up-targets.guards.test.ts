@@ -48,8 +48,11 @@ const saveApp = await importWithMocks<typeof originalApp>(jest, new URL('save-ap
     readAppState: async () => APP,
     requireDeployed: (app: object) => app,
     readBackupRecord: async ({ recorded }: Scene) => recorded && { volumes: recorded },
-    withAppVolumes: ({ client, signal }: { client: Client; signal: AbortSignal }, _: object, use: (read: unknown) => unknown) =>
-      use((_source: string, onTorn: (reason: string) => void) => tarOf(client, signal, onTorn)),
+    withAppVolumes: (
+      { client, signal }: { client: Client; signal: AbortSignal },
+      _: object,
+      use: (read: unknown) => unknown,
+    ) => use((_source: string, onTorn: (reason: string) => void) => tarOf(client, signal, onTorn)),
   },
   './saving.js': await import('./saving.js'),
 });
@@ -73,7 +76,8 @@ async function backUp(scene: Scene, namespaces = ['team']): Promise<{ stored: st
     return { ...record, record, label: '', sources: ['data'] };
   });
   await backUpTargets(targets, {
-    connect: async () => (namespace) => ({ ...scene, namespace, get: async () => ({ Status: scene.deployment }) }) as never,
+    connect: async () => (namespace) =>
+      ({ ...scene, namespace, get: async () => ({ Status: scene.deployment }) }) as never,
     open: async () => ({ store }),
     record: async ({ namespace }, result) => {
       if (namespace !== 'team') return;
@@ -115,10 +119,16 @@ test.each<[string, Scene, boolean, string[]]>([
   ['no bucket', { storeFailures: 2 }, true, []],
   ['may be torn, because again', { torn: ['once', 'again'] }, false, ['volume+team+shop+data.tar torn']],
 ])('after "%s", the time and the volumes of the last good backup stay', async (failure, scene, isShared, stored) => {
-  expect(await backUp(scene)).toStrictEqual({ stored, results: [{ failure: expect.stringContaining(failure), isShared }] });
+  expect(await backUp(scene)).toStrictEqual({
+    stored,
+    results: [{ failure: expect.stringContaining(failure), isShared }],
+  });
 });
 
-test.each(['before', 'after'] as const)('apps that hang %s their first output hold up no other team', async (moment) => {
-  const rivals = Array.from({ length: 9 }, () => 'rival');
-  expect(await backUp({ hangs: ['rival', moment] }, [...rivals, 'team'])).toStrictEqual(GOOD);
-});
+test.each(['before', 'after'] as const)(
+  'apps that hang %s their first output hold up no other team',
+  async (moment) => {
+    const rivals = Array.from({ length: 9 }, () => 'rival');
+    expect(await backUp({ hangs: ['rival', moment] }, [...rivals, 'team'])).toStrictEqual(GOOD);
+  },
+);

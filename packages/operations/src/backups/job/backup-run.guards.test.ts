@@ -11,7 +11,9 @@ import type { RunDeps } from './run-deps.js';
 
 // This copy of the run takes the results of its steps from the scene.
 const STEPS = {
-  './prepare-targets.js': { prepareTargets: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf) },
+  './prepare-targets.js': {
+    prepareTargets: async (_: unknown, { scene }: SceneDeps) => Object.keys(scene.apps).map(appOf),
+  },
   '../traefik-copy.js': { saveTraefik: async () => undefined },
   './back-up-targets.js': {
     backUpTargets: async (_: unknown, { scene, record }: SceneDeps) => {
@@ -83,20 +85,23 @@ async function runBackup(changes: Partial<Scene> = {}) {
   };
   const recordOf = (name: string) => backupRecordOf(jobs.get(backupRecordId(name)));
   let started: BackupRecord | undefined;
-  const isSuccess = await new BackupRun({
-    scene,
-    local: () => client,
-    connect: async () => () => client,
-    open: async (_: AbortSignal, readsBack: boolean) => {
-      if (readsBack && !events.includes('read back')) events.push('read back');
-      started ??= recordOf(REGION_RECORD);
-      return scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic;
-    },
-    jobId: 'this',
-    log: () => undefined,
-    warn: () => undefined,
-    signal: new AbortController().signal,
-  } as unknown as RunDeps, scene.backUpRegion as never).run();
+  const isSuccess = await new BackupRun(
+    {
+      scene,
+      local: () => client,
+      connect: async () => () => client,
+      open: async (_: AbortSignal, readsBack: boolean) => {
+        if (readsBack && !events.includes('read back')) events.push('read back');
+        started ??= recordOf(REGION_RECORD);
+        return scene.failing === 'open' ? Promise.reject(new Error('no bucket')) : restic;
+      },
+      jobId: 'this',
+      log: () => undefined,
+      warn: () => undefined,
+      signal: new AbortController().signal,
+    } as unknown as RunDeps,
+    scene.backUpRegion as never,
+  ).run();
   return { isSuccess, events, started, region: recordOf(REGION_RECORD), recordOf };
 }
 
@@ -112,7 +117,13 @@ test('a complete run applies the retention of the settings, and clears the earli
   const previous = { dueMs: 1, failure: 'old', lockedSinceMs: 1, lockedBy: 'old' };
   const { isSuccess, events, region, recordOf } = await runBackup({ previous, apps: { shop: { goodMs: 2_000 } } });
   expect([isSuccess, events]).toEqual([true, ['keep 9']]);
-  expect(region).toEqual({ goodMs: 1_000, dueMs: expect.any(Number), isShared: false, checkedPart: 1, checkedMs: expect.any(Number) });
+  expect(region).toEqual({
+    goodMs: 1_000,
+    dueMs: expect.any(Number),
+    isShared: false,
+    checkedPart: 1,
+    checkedMs: expect.any(Number),
+  });
   expect(recordOf('shop')).toEqual({ goodMs: 2_000, dueMs: region?.dueMs });
 });
 

@@ -158,7 +158,8 @@ export class BackupRun {
         const [listing] = await Promise.all([restic.list(), awaitLocks(restic, 'exclusive', own)]);
         await this.#backUpTraefik(listing);
         const settings = await readSettings(this.#client);
-        if (settings !== undefined) await restic.retain(listing, own.interrupted.fromMs, (backups) => chooseExpired(backups, settings));
+        if (settings !== undefined)
+          await restic.retain(listing, own.interrupted.fromMs, (backups) => chooseExpired(backups, settings));
       });
       return true;
     } catch (error) {
@@ -181,7 +182,8 @@ export class BackupRun {
     const client = local(record.namespace);
     try {
       // An app that was destroyed during the run must not get a new record.
-      if ('app' in target && (await unlessMissing(client.get('/v1/job/{id}', { id: target.app }))) === undefined) return;
+      if ('app' in target && (await unlessMissing(client.get('/v1/job/{id}', { id: target.app }))) === undefined)
+        return;
       if (failure === undefined) log(`Backed up ${label}.`);
       else if (!isShared) log(`${label}: ${failure}`);
       // If the run has failed as a whole, that is logged already.

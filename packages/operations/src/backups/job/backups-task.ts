@@ -57,7 +57,15 @@ export async function runBackupsTask({ job, environment, log, warn, signal }: Ba
       throw new Error(`The credentials cannot write to the repository: ${errorMessage(cause)}`, { cause });
   });
   // Since 0.17, restic succeeds even if it cannot delete its lock.
-  if ((await listLocks(restic)).some((lock) => lock.hostname === hostname() && Date.parse(lock.time) >= startMs && !lock.exclusive && lock.uid === process.getuid?.()))
+  if (
+    (await listLocks(restic)).some(
+      (lock) =>
+        lock.hostname === hostname() &&
+        Date.parse(lock.time) >= startMs &&
+        !lock.exclusive &&
+        lock.uid === process.getuid?.(),
+    )
+  )
     throw new Error('The credentials cannot delete from the repository, which restic needs for its locks');
   return true;
 }

@@ -16,5 +16,8 @@ test.each([1, 23, 24, 25, 36, 7 * 24, 28 * 24])('runs every %i hours read all pa
 
 test('a finding in any part is returned', async () => {
   const check = async (subset: string) => (subset === '1/28' ? 'lost' : undefined);
-  expect([await findCorruption({ check }, [28, 1, 2]), await findCorruption({ check }, [2])]).toEqual(['lost', undefined]);
+  expect([await findCorruption({ check }, [28, 1, 2]), await findCorruption({ check }, [2])]).toEqual([
+    'lost',
+    undefined,
+  ]);
 });

@@ -12,7 +12,10 @@ export interface RunDeps {
    * Opens the repository. The signal ends all commands of the returned object.
    * @param readsBack - makes it read each stored file back
    */
-  readonly open: (signal: AbortSignal, readsBack?: boolean) => Promise<Pick<Restic, 'store' | 'retain' | 'run' | 'list' | 'check' | 'repair'>>;
+  readonly open: (
+    signal: AbortSignal,
+    readsBack?: boolean,
+  ) => Promise<Pick<Restic, 'store' | 'retain' | 'run' | 'list' | 'check' | 'repair'>>;
   readonly passphrase: string;
   /** The ID of the child job that this run belongs to. */
   readonly jobId: string;

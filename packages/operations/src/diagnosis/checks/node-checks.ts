@@ -124,7 +124,8 @@ function resourceProblems(node: NodeListStub): readonly Problem<keyof typeof RES
 
 const diskProblems = ({ StatusDescription }: NodeListStub): readonly Problem<keyof typeof DISKS>[] =>
   decodeNodeNotices(StatusDescription).flatMap(({ kind, text: cause }): readonly Problem<keyof typeof DISKS>[] => {
-    if (kind === 'copied' || kind === 'missing-volume' || kind === 'held-volume') return [{ kind, severity: 'warning', cause }];
+    if (kind === 'copied' || kind === 'missing-volume' || kind === 'held-volume')
+      return [{ kind, severity: 'warning', cause }];
     return kind === 'kept' ? [{ kind, severity: 'info', cause }] : [];
   });
 
