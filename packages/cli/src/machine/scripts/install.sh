@@ -152,7 +152,7 @@ use_etcd() {
   grep -q '^ *engine *= *"etcd"' "$1" || { echo "Set engine = \"etcd\" in the state block of $1."; exit 1; }
   sync -f "$1"
   cd /
-  systemctl restart steppe.service 9>&-
+  systemctl restart steppe 9>&-
   "$PROGRAMS/current/run" start 9>&-
   sed -i '/^  # The only server of its region\.$/d; /^  bootstrap_expect = 1$/d' "$1"
 }
