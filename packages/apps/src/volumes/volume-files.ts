@@ -4,6 +4,7 @@ import { unlessMissing } from '@steppe/api/internal';
 import { decodeJson } from '@steppe/domain/decoding/internal';
 import { REPORT_BYTES, type ArchiveReport } from '@steppe/domain/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
+import { withDeadline } from '@steppe/runtime/internal';
 import { oneLine } from '@steppe/values/internal';
 import * as v from 'valibot';
 import { hasEnded } from '../apply/batch-allocation.js';
@@ -12,6 +13,7 @@ import type { Chunks } from './archive-label.js';
 import type { VolumeAddress } from './host-volumes.js';
 
 const POLL_MS = 200;
+const OFFER_MS = 10_000;
 const REPORT = v.object({ StartedMs: v.number(), Torn: v.string(), Error: v.string() });
 
 type Connection = Pick<Session, 'client' | 'signal'>;
@@ -98,7 +100,8 @@ export const holdVolume = ({ client }: Connection, volume: VolumeAddress): Promi
 /** Releases a volume, and waits until the servers know that, so that the next command finds it ready. */
 export async function releaseVolume({ client }: Connection, volume: VolumeAddress): Promise<void> {
   await askNode(client.delete('/v1/client/volume/{name}/hold', queryOf(volume)));
-  await awaitOffer({ client, signal: AbortSignal.timeout(10_000) }, volume, true).catch(() => undefined);
+  const deadline = { clock: new SystemClock(), timeoutMs: OFFER_MS };
+  await withDeadline(deadline, (signal) => awaitOffer({ client, signal }, volume, true)).catch(() => undefined);
 }
 
 /**

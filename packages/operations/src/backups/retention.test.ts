@@ -17,10 +17,9 @@ function keep(names: readonly string[], policy: Partial<RetentionPolicy>): reado
 
 test('by default, the last backups of 7 days, 4 weeks and 6 months stay', () => {
   const year = Array.from({ length: 365 }, (_, day) => new Date(Date.UTC(2026, 0, 1 + day, 3)).toJSON().slice(0, 16));
-  expect(keep(year, DEFAULT_SETTINGS).map((time) => time.slice(5, 10))).toEqual([
-    ...['07-31', '08-31', '09-30', '10-31', '11-30', '12-13', '12-20'],
-    ...['12-25', '12-26', '12-27', '12-28', '12-29', '12-30', '12-31'],
-  ]);
+  expect(keep(year, DEFAULT_SETTINGS).map((time) => time.slice(5, 10))).toEqual(
+    '07-31 08-31 09-30 10-31 11-30 12-13 12-20 12-25 12-26 12-27 12-28 12-29 12-30 12-31'.split(' '),
+  );
 });
 
 test('no setting deletes the last day, or the last backup of another file', () => {
