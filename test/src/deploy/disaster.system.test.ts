@@ -121,7 +121,7 @@ skipUnless(
   test('moves to another machine, and loses no order that it has confirmed', async () => {
     await cluster.run(`setsid bash -c '${BUYER}' > /dev/null 2>&1 & echo $! > /run/buyer`);
     await awaitMoreOrders();
-    await cluster.steppe(`machine add -server -client -name=shop-2 root@${SECOND}`);
+    expect(await cluster.steppe(`machine add -server -client -name=shop-2 root@${SECOND}`)).not.toContain('not copied');
     await cluster.steppe(`machine remove -yes root@${FIRST}`);
     await reader.on('client-1', 'systemctl poweroff');
     await cluster.point(SECOND, 'shop');

@@ -42,7 +42,7 @@ export function serviceSteps(
     // An update tries the program first, and so finds out at once that the node lacks it.
     const words = [`-node=${node}`, `-namespace=${namespace}`, `-update=${driver === 'exec'}`];
     const code = await runCommand(ingressEnable, words, io).catch((cause: unknown) => {
-      const advice = driver === 'exec' ? ` \`steppe machine add\` for ${name} copies Traefik there.` : '';
+      const advice = driver === 'exec' ? `\nRepeating \`steppe machine add\` for ${name} copies Traefik there.` : '';
       throw new Error(`${errorMessage(cause)}${advice}`, { cause });
     });
     if (code !== 0) throw new Error('The ingress has not moved.');

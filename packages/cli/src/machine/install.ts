@@ -74,11 +74,7 @@ export function activationStep(machine: Machine, name: string, io: CliIo): Step 
 
 /** Installs a program on the machine. */
 export const traefikHost = ({ shell }: Machine, io: CliIo): TraefikHost => ({
-  has: (path) =>
-    shell.run('find Traefik', script('install', ['test', '-e', path])).then(
-      () => true,
-      () => false,
-    ),
+  has: async (path) => (await shell.run('find Traefik', script('install', ['find_program', path]))) !== '',
   install: async (path, program) => {
     const digest = createHash('sha256').update(program).digest('hex');
     const call = script('install', ['put_program', path, program.length, digest]);

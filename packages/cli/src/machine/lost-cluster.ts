@@ -1,5 +1,4 @@
 // Finishes the restore of a cluster whose machines are all lost.
-import { isReachable } from '@steppe/apps/internal';
 import type { CliIo } from '../shared/cli-io.js';
 import { createCommandClient } from '../shared/command.js';
 import { removeMachine } from './machine-remove.js';
@@ -11,9 +10,13 @@ import { removeMachine } from './machine-remove.js';
 export async function removeLostMachines(io: CliIo, untilMs: number | undefined): Promise<void> {
   const client = createCommandClient({ flags: {}, io });
   const nodes = await client.get('/v1/nodes', {});
-  const isLost = (id: string): boolean => !nodes.some((node) => node.ID === id && isReachable(node));
+  // A lost node keeps its status for some time after the restore, so only its connection tells.
+  const connected = new Set<string>();
+  for (const { ID: id } of nodes) if ((await client.get('/v1/join/status/{id}', { id })).Problem === '') connected.add(id);
+  if (connected.size === 0) throw new Error('The new client is not connected, so no volume was restored. Repeat this command.');
   // An interrupted run may have evicted a node, and left its volumes.
   const volumes = await client.get('/v1/volumes', { type: 'host', namespace: '*' });
-  for (const id of new Set([...nodes.map(({ ID }) => ID), ...volumes.map(({ NodeID }) => NodeID)].filter(isLost)))
-    await removeMachine(id, { flags: { yes: true }, io, client, lost: { untilMs } });
+  const known = new Set([...nodes.map(({ ID }) => ID), ...volumes.map(({ NodeID }) => NodeID)]);
+  const lostIds = [...known].filter((id) => !connected.has(id));
+  for (const id of lostIds) await removeMachine(id, { flags: { yes: true }, io, client, lost: { untilMs, lostIds } });
 }

@@ -39,7 +39,7 @@ interface Context extends Workstation {
   readonly flags: FlagValues<typeof FLAGS>;
   readonly client: ApiClient;
   /** Set if the machine is known to be lost, so that SSH is not tried. Later backups than `untilMs` are left out. */
-  readonly lost?: { readonly untilMs: number | undefined };
+  readonly lost?: { readonly untilMs: number | undefined; readonly lostIds: readonly string[] };
 }
 
 const SHORT_ID_LENGTH = 8;

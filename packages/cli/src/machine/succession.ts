@@ -36,6 +36,8 @@ interface Request {
   readonly force?: boolean | undefined;
   /** Leaves out the backups of a lost node that began after this time. */
   readonly untilMs?: number | undefined;
+  /** The nodes that are known to be lost, whatever their status. */
+  readonly lostIds?: readonly string[];
 }
 
 type Steps = readonly (Step | false)[];
@@ -171,9 +173,9 @@ interface Survey {
   readonly candidates: readonly NodeListStub[];
 }
 
-async function survey({ client, nodeId, to }: Request): Promise<Survey> {
+async function survey({ client, nodeId, to, lostIds = [] }: Request): Promise<Survey> {
   const nodes = await client.get('/v1/nodes', { resources: true });
-  const others = nodes.filter(({ ID }) => ID !== nodeId);
+  const others = nodes.filter(({ ID }) => ID !== nodeId && !lostIds.includes(ID));
   const memoryOf = ({ NodeResources }: NodeListStub): number => NodeResources?.Memory.MemoryMB ?? 0;
   const candidates = others
     .filter(

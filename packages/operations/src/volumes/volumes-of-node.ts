@@ -36,7 +36,8 @@ export async function readNodeWork(
   { nodeId, node }: { readonly nodeId: string; readonly node: NodeListStub | undefined },
   isMovedApart: (job: Job) => boolean,
 ): Promise<NodeWork> {
-  const all = (await client.get('/v1/node/{id}/allocations', { id: nodeId })) ?? [];
+  const listed = (await client.get('/v1/node/{id}/allocations', { id: nodeId })) ?? [];
+  const all = listed.filter(({ Namespace }) => Namespace !== INGRESS_JOB.namespace);
   const dynamic = await listDynamicVolumes(client, '*', ({ namespace }) => namespace !== INGRESS_JOB.namespace);
   const own = dynamic.filter((each) => each.nodeId === nodeId);
   const running = await findWanted(client, all, isMovedApart);
@@ -52,7 +53,10 @@ export async function readNodeWork(
     const volume = configuredVolume(name, nodeId);
     if (dynamic.some((each) => each.name === name && (each.nodeId === nodeId || each.origin !== nodeId))) continue;
     if (parseAppVolume(name) !== undefined) continue;
-    if ((await readVolumeStatus({ client }, volume).catch(() => undefined))?.IsDirectory === false) continue;
+    const status = await readVolumeStatus({ client }, volume).catch(() => undefined);
+    // An old allocation may also name a volume that has been deleted since.
+    const isGone = node !== undefined && !offered.some((each) => each.name === name) && status?.IsHeld !== true;
+    if (isGone || status?.IsDirectory === false) continue;
     const [namespace, other] = new Set(writersOf(all, name).map(({ Namespace }) => Namespace));
     if (namespace === undefined || other !== undefined) fixed.push({ ...volume, isInUse: isInUse(name) });
     else volumes.push({ volume, namespace, isInUse: isInUse(name) });

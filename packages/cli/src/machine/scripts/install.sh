@@ -157,6 +157,9 @@ use_etcd() {
   sed -i '/^  # The only server of its region\.$/d; /^  bootstrap_expect = 1$/d' "$1"
 }
 
+# PATH. Prints it if it exists, because a failure would end the session.
+find_program() { [ ! -e "$1" ] || echo "$1"; }
+
 # PATH SIZE DIGEST. Reads exactly SIZE bytes of a program.
 put_program() {
   program=$(mktemp "$PROGRAMS/staged.XXXXXX")
