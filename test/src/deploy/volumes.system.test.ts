@@ -26,7 +26,7 @@ const run = (line: string): Promise<string> =>
   cluster.reader.on('workstation', `(cd ${project}; ${AS_CI}; ${line}) 2>&1`);
 const refused = (line: string): Promise<string> => run(`if ${line}; then exit 1; fi`);
 const listFiles = (): Promise<string> =>
-  run(`steppe app run -i=false 'cd /data; find . -mindepth 1 -printf "%p %m %l %n %T@\\n" | sort; sha256sum big'`);
+  run(`steppe app run -i=false 'cd /data; find . -mindepth 1 -printf "%p %m %l %n %Ts\\n" | sort; sha256sum big'`);
 
 skipUnless(
   describe,

@@ -27,7 +27,7 @@ export interface AppTarget extends TargetBase {
   readonly sources: readonly string[];
 }
 
-export interface VolumeTarget extends TargetBase {
+interface VolumeTarget extends TargetBase {
   readonly volume: KnownVolume;
 }
 
