@@ -71,6 +71,7 @@ export function handlerCases({ alloc, deployment, volume }: Owned): Readonly<Rec
     'GET /v1/client/volume/:name/archive': { url: files('/archive') },
     'PUT /v1/client/volume/:name/archive': { url: files('/archive'), body: {}, status: 409 },
     'PUT /v1/client/volume/:name/hold': { url: files('/hold') },
+    'DELETE /v1/client/volume/:name/archive': { url: files('/archive') },
     'DELETE /v1/client/volume/:name/hold': { url: files('/hold') },
     'GET /v1/client/fs/ls/:id': { url: `/v1/client/fs/ls/${alloc}` },
     'GET /v1/client/fs/stat/:id': { url: `/v1/client/fs/stat/${alloc}?${file}` },

@@ -118,6 +118,15 @@ skipUnless(
     expect(await reader.on('client-1', 'find /var/lib/steppe* -name steppe.dump')).toBe('');
   }, 600_000);
 
+  test('keeps its data if a dump cannot be loaded', async () => {
+    const check = (result: boolean): string => `create or replace function f() returns bool return ${result}`;
+    await sql(`${check(true)}; create table broken (x int check (f())); insert into broken values (1); ${check(false)}`);
+    await cluster.steppe('backups run');
+    await sql('drop table broken');
+    expect(await reader.refused('workstation', 'steppe backups restore -yes postgres')).toContain('earlier files again');
+    await eventually(async () => expect(await sql('\\dt')).toMatch(/^public\|orders\|table\|shop\s*$/));
+  }, 600_000);
+
   test('moves to another machine, and loses no order that it has confirmed', async () => {
     await cluster.run(`setsid bash -c '${BUYER}' > /dev/null 2>&1 & echo $! > /run/buyer`);
     await awaitMoreOrders();

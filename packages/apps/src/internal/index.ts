@@ -95,6 +95,7 @@ export {
   readVolume,
   readVolumeStatus,
   releaseVolume,
+  revertDump,
   stopUsers,
   writeVolume,
 } from '../volumes/volume-files.js';

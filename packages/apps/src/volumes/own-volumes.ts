@@ -51,7 +51,7 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     return {
       kind: 'unavailable',
       cause: `the volume ${source} is not offered by its node ${node}`,
-      remedy: `If its restore or move is unfinished, as \`steppe node status ${node}\` shows, repeat that. If the log of that node says that its directory is missing, put that back if you can. Otherwise run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
+      remedy: `\`steppe node status ${node}\` shows why. If a restore or a move is unfinished, repeat that command, or give it up with \`steppe backups restore -cancel -namespace=${app.namespace} ${app.name}\`. If the directory is missing, put it back. Only if that is lost for good, run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
     };
   // A volume without a plugin is accepted, because whoever registers a directory has put the data there.
   if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;

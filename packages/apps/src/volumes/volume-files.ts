@@ -104,6 +104,15 @@ export async function releaseVolume({ client }: Connection, volume: VolumeAddres
   await withDeadline(deadline, (signal) => awaitOffer({ client, signal }, volume, true)).catch(() => undefined);
 }
 
+/** Gives up a dump that was not loaded. Resolves to whether the volume has its earlier files again. */
+export async function revertDump(connection: Connection, volume: VolumeAddress): Promise<boolean> {
+  await holdVolume(connection, volume);
+  await stopUsers(connection, [volume]);
+  await askNode(connection.client.delete('/v1/client/volume/{name}/archive', queryOf(volume)));
+  await releaseVolume(connection, volume);
+  return !(await readVolumeStatus(connection, volume)).HasDump;
+}
+
 /**
  * Stops the allocations on held volumes, and waits until they have ended. Their jobs are not changed, so replacements
  * start by themselves when the volumes are released, whatever has happened to this command.

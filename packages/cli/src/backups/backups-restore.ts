@@ -1,5 +1,5 @@
 import type { ApiClient, Job, NodeListStub } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { statusOf, unlessMissing } from '@steppe/api/internal';
 import { describeVolume, isReachable } from '@steppe/apps/internal';
 import {
   applyRestores,
@@ -7,6 +7,7 @@ import {
   cancelHold,
   chooseBackup,
   findRoom,
+  listOwnRecords,
   listWantedVolumes,
   planRestore,
   takesWork,
@@ -14,7 +15,7 @@ import {
   type PlannedRestore,
   type WantedVolume,
 } from '@steppe/operations/backups/internal';
-import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
+import { goQuote, type FlagTable } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
 import { resolveNodeId } from '../node/node-lookup.js';
 import type { CliIo } from '../shared/cli-io.js';
@@ -41,8 +42,6 @@ const FLAGS = {
   },
 } as const satisfies FlagTable;
 
-type Flags = FlagValues<typeof FLAGS>;
-
 export const backupsRestore = defineCommand({
   flags: FLAGS,
   takes: '<app or job>',
@@ -51,6 +50,7 @@ export const backupsRestore = defineCommand({
     const id = requireArgument(args, '<app or job>');
     if (args.length > 1) throw new UsageError('This command restores one app or job at a time');
     const client = createCommandClient({ flags, io });
+    await requireManagement(client);
     const job = await unlessMissing(client.get('/v1/job/{id}', { id }));
     if (job === undefined)
       throw new Error(
@@ -67,11 +67,14 @@ export const backupsRestore = defineCommand({
     const { restores, unsaved } = planRestore(wanted, { ...listing, nodes }, chosen);
     if (restores.length === 0)
       throw new Error(
-        `The repository has no good backup of the volumes of ${oneLine(flags.from ?? id)}. \`steppe backups list\` shows what it has.`,
+        flags.from === undefined
+          ? `The repository has no good backup of the volumes of ${oneLine(id)}. \`steppe backups list\` shows what it has.`
+          : `The repository has no good backup of ${oneLine(flags.from)} that fits ${oneLine(id)}. Two apps must give their volumes the same names, and two jobs their groups and volume blocks.`,
       );
+    const named = flags.node === undefined ? [] : [await resolveNodeId(client, flags.node)];
     const heir = restores.every(({ volume }) => volume)
       ? undefined
-      : await chooseHeir(client, { job, nodes, wanted }, flags);
+      : await chooseHeir(client, { job, nodes, wanted }, named);
     const isRunning = job.Type === 'service' && !job.Stop && job.TaskGroups?.some(({ Count }) => Count !== 0) === true;
     const steps = [
       'stop the allocations that use these volumes, until all are restored',
@@ -87,7 +90,13 @@ export const backupsRestore = defineCommand({
     if (flags.yes !== true && !(await confirm(io, 'Continue?'))) return 1;
 
     await withTransfers({ flags, io }, async (session) => {
-      const volumes = await applyRestores(session, restic.with({ signal: session.signal }), restores, heir?.ID ?? '');
+      const source = restic.with({ signal: session.signal });
+      // The job must not be stopped for a backup that may have lost data.
+      if ((await listOwnRecords(client)).region?.failureKind === 'corrupt')
+        for (const each of restores) for await (const _ of session.track('Checking the backup', source.read(each.backup)));
+      const volumes = await applyRestores(session, source, restores, heir?.ID ?? '');
+      // A job that has failed on its old data would wait for the delay of its rescheduling.
+      if (isRunning) await client.put('/v1/job/{id}/evaluate', { id }, { JobID: id, EvalOptions: { ForceReschedule: true } });
       if (isRunning) io.writeOut(`Waiting for ${oneLine(id)} to start\n`);
       for (const volume of isRunning ? volumes : []) await awaitUser(session, volume);
     });
@@ -97,6 +106,11 @@ export const backupsRestore = defineCommand({
     return 0;
   },
 });
+
+const requireManagement = (client: ApiClient): Promise<unknown> =>
+  client.get('/v1/operator/raft/configuration').catch((cause: unknown) => {
+    throw statusOf(cause) === 403 ? new Error('This command needs a management token.', { cause }) : cause;
+  });
 
 export const describeRestore = ({ wanted, volume, backup }: PlannedRestore, heir: NodeListStub | undefined): string =>
   volume === undefined
@@ -118,8 +132,7 @@ interface Placement {
 }
 
 /** Chooses the node for lost volumes: the named one, that of the job's other volumes, or any with room for the job. */
-async function chooseHeir(client: ApiClient, { job, nodes, wanted }: Placement, flags: Flags): Promise<NodeListStub> {
-  const named = flags.node === undefined ? [] : [await resolveNodeId(client, flags.node)];
+async function chooseHeir(client: ApiClient, { job, nodes, wanted }: Placement, named: readonly string[]): Promise<NodeListStub> {
   const used = wanted.flatMap(({ line }) => line.map(({ nodeId }) => nodeId));
   const [fixed] = [...named, ...used].flatMap((id) => nodes.filter((node) => node.ID === id && isReachable(node)));
   if (fixed !== undefined) return fixed;
@@ -137,10 +150,10 @@ async function cancel(client: ApiClient, wanted: readonly WantedVolume[], io: Cl
   const lines: string[] = [];
   for (const each of wanted) {
     const released = await cancelHold({ client, report: () => undefined }, each);
-    if (released !== undefined) lines.push(`Released ${describeVolume(released)} with the files that it has.`);
+    if (released !== undefined) lines.push(`Released ${describeVolume(released)}.`);
     for (const { id, namespace } of each.line.filter((volume) => released && volume !== released && volume.id !== ''))
       lines.push(`Delete the spare one with \`steppe volume delete -type=host -force -namespace=${namespace} ${id}\`.`);
   }
-  io.writeOut(`${lines.join('\n') || 'No volume of it is held.'}\n`);
+  io.writeOut(`${lines.join('\n') || 'It has no unfinished restore that could be given up.'}\n`);
   return 0;
 }

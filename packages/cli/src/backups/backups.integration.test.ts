@@ -164,6 +164,13 @@ test('a volume of no app is backed up, unless it opts out, and the status says w
   expect((await shop.succeed('backups status')).out).toMatch(/loose[^]*Not Backed Up[^]*cache/);
 });
 
+test('a volume whose restored dump has not been loaded is not backed up', async () => {
+  const shop = await backedUp();
+  await shop.addVolume('loose');
+  writeFiles(shop.disks.pathsOf('loose')[0] ?? '', { 'steppe.dump': '' });
+  expect(await runBackup(shop)).toMatch(/default\/loose.*has not loaded the dump/);
+});
+
 test('enable refuses what cannot work, before it changes anything', async () => {
   const shop = await Shop.create();
   expect(await shop.run(`backups enable ${URL}`)).toMatchObject(refusal('AWS_ACCESS_KEY_ID'));

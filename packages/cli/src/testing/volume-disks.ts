@@ -93,13 +93,14 @@ export class VolumeDisks {
     if (volume === undefined || volume.created?.id !== query.get('volume_id'))
       return void response.writeHead(409).end();
     if (part === undefined) {
-      const { isDirectory: IsDirectory, isEmpty: IsEmpty, isHeld: IsHeld, users } = await transfers.status(volume);
-      return void response.end(JSON.stringify({ IsDirectory, IsEmpty, IsHeld, Allocations: users }));
+      const { isDirectory: IsDirectory, isEmpty: IsEmpty, isHeld: IsHeld, hasDump: HasDump, users } = await transfers.status(volume);
+      return void response.end(JSON.stringify({ IsDirectory, IsEmpty, IsHeld, HasDump, Allocations: users }));
     }
     if (part === 'hold') {
       await (request.method === 'DELETE' ? transfers.release(volume) : transfers.hold(volume));
       await this.#publishHolds();
-    } else if (request.method === 'GET') {
+    } else if (request.method === 'DELETE') await transfers.revert(volume);
+    else if (request.method === 'GET') {
       const [allocId, ...names] = query.get('copies')?.split('/') ?? [];
       const copies = allocId ? { allocId, path: names.join('/') } : undefined;
       const sinceMs = query.has('since') ? Number(query.get('since')) : undefined;

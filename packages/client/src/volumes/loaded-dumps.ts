@@ -3,6 +3,7 @@ import { DUMP_FILE, LOAD_TASK } from '@steppe/domain/internal';
 import { syncDirectory } from '@steppe/runtime/internal';
 import { Directory, ifPresent, using } from '../alloc-fs/directory.js';
 import { flushTree } from '../alloc-fs/flush-tree.js';
+import { discardPrevious } from './transfer/volume-stage.js';
 import { taskMounts, type VolumeMountsInput } from './volume-mounts.js';
 
 const findLoadTask = ({ tasks }: TaskGroup): Task | undefined =>
@@ -23,6 +24,7 @@ export async function discardLoadedDump(input: VolumeMountsInput): Promise<void>
       await flushTree(source);
       await volume.unlink(DUMP_FILE);
       await syncDirectory(volume.pinnedPath);
+      await discardPrevious(volume);
     });
   }
 }

@@ -2,7 +2,7 @@
  * Shared with Steppe's other packages. Not a public API.
  * @packageDocumentation
  */
-export { listRecords, REGION_RECORD } from './backup-records.js';
+export { listOwnRecords, listRecords, REGION_RECORD } from './backup-records.js';
 export {
   BACKUP_TASK,
   backupsJob,

@@ -18,6 +18,7 @@ const TORN_TAG = 'steppe-torn';
 const REPAIRED_TAG = 'repaired';
 const OLDEST_MINOR_VERSION = 14;
 const CORRUPT = /repository contains errors|LoadIndex returned errors/;
+const LOST = /specified key does not exist|no such file|not found in (?:repository|index)|verification failed/i;
 const ABSENT = /specified key does not exist|config: no such file/i;
 
 const STRINGS = v.array(v.string());
@@ -219,9 +220,14 @@ export class Restic {
   async *#dump(snapshot: readonly string[], file: string, bytes: number): Chunks {
     let seen = 0;
     const args = ['--no-lock', 'dump', ...snapshot, `/${file}`];
-    for await (const chunk of streamRestic(this.repository, args, this.options)) {
-      seen += chunk.length;
-      yield chunk;
+    try {
+      for await (const chunk of streamRestic(this.repository, args, this.options)) {
+        seen += chunk.length;
+        yield chunk;
+      }
+    } catch (cause) {
+      if (!LOST.test(errorMessage(cause))) throw cause;
+      throw new Error(`the repository has lost data of this backup, so choose another (${errorMessage(cause)})`, { cause });
     }
     if (seen !== bytes) throw new Error(`restic has read ${seen} bytes of the backup, instead of ${bytes}`);
   }

@@ -1,5 +1,7 @@
+import type { Allocation } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { describeVolume, readVolumeStatus, type Session, type VolumeAddress } from '@steppe/apps/internal';
+import { describeVolume, readVolumeStatus, revertDump, type Session, type VolumeAddress } from '@steppe/apps/internal';
+import { LOAD_TASK } from '@steppe/domain/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
 import { groupOf } from './job-volumes.js';
 
@@ -24,13 +26,24 @@ export async function awaitUser(session: Pick<Session, 'client' | 'signal'>, vol
       if (allocation === undefined) continue;
       const states = allocation.TaskStates ?? {};
       if (Object.values(states).some(({ Failed, Restarts }) => Failed || Restarts > 0))
-        throw new Error(
-          `The data is in place, but a task on ${describeVolume(volume)} has failed. \`steppe alloc status -namespace=${allocation.Namespace} ${id.slice(0, 8)}\` shows why.`,
-        );
+        throw new Error(await handleFailure(session, volume, allocation));
       const main = (groupOf(allocation)?.Tasks ?? []).filter(({ Lifecycle }) => !Lifecycle?.Hook);
       if (main.every(({ Name }) => states[Name]?.State === 'running')) return;
     }
     await sleep(clock, POLL_MS, signal && { signal });
   }
   throw new Error(`The data is in place, but no job has started on ${describeVolume(volume)}. See \`steppe doctor\`.`);
+}
+
+/** Undoes the restore of a dump that cannot be loaded. @returns what has happened */
+async function handleFailure(
+  session: Pick<Session, 'client' | 'signal'>,
+  volume: VolumeAddress,
+  { ID, Namespace }: Allocation,
+): Promise<string> {
+  const target = `-namespace=${Namespace} ${ID.slice(0, 8)}`;
+  if (!(await readVolumeStatus(session, volume)).HasDump)
+    return `The data is in place, but a task on ${describeVolume(volume)} has failed. \`steppe alloc status ${target}\` shows why.`;
+  const outcome = (await revertDump(session, volume)) ? 'has its earlier files again' : 'has no usable data';
+  return `The dump could not be loaded, so ${describeVolume(volume)} ${outcome}. \`steppe alloc logs -stderr -task=${LOAD_TASK} ${target}\` shows why. \`steppe backups restore -backup=ID\` tries another backup.`;
 }

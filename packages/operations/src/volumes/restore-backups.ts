@@ -13,7 +13,7 @@ import {
 import { DUMP_FILE, parseAppVolume } from '@steppe/domain/internal';
 import { encodeTarHeader, TAR_END, tarPadding } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { contentOf, describeFile, parseHostVolumeFile, volumeFile } from '../backups/repository.js';
+import { CLUSTER_FILE, contentOf, describeFile, parseHostVolumeFile, volumeFile } from '../backups/repository.js';
 import type { Chunks } from '../backups/restic-process.js';
 import { describeUnreadable, type BackupListing, type Restic, type StoredBackup } from '../backups/restic.js';
 import type { TransferSession } from './transfer-session.js';
@@ -69,7 +69,7 @@ export function planRestore(
   });
   if (typeof chosen !== 'string' && !choices.flat().includes(chosen))
     throw new Error(
-      `That is a backup of ${describeFile(chosen.file)}. To restore other data, name its owner with -from.`,
+      `That is a backup of ${describeFile(chosen.file)}. ${chosen.file === CLUSTER_FILE ? '`steppe init -restore` restores that' : 'To restore other data, name its owner with -from'}.`,
     );
   const newestMs = choices.flatMap((list) => list.at(-1)?.timeMs ?? []);
   const timeMs =

@@ -8,6 +8,7 @@ import {
   ownSourcesOf,
   readVolumeStatus,
   releaseVolume,
+  revertDump,
   type KnownVolume,
   type Session,
 } from '@steppe/apps/internal';
@@ -71,13 +72,15 @@ async function findConfigured(
 }
 
 /**
- * Gives up an unfinished restore or move. It releases the oldest volume of a line, unless one is in service.
+ * Gives up an unfinished restore or move. It releases the oldest volume of a line, unless one is in service. A dump
+ * that was not loaded gives way to the earlier files.
  * @returns the released volume
  */
 export async function cancelHold(session: Session, { line }: WantedVolume): Promise<KnownVolume | undefined> {
   const held: KnownVolume[] = [];
   for (const volume of line) {
     const status = await readVolumeStatus(session, volume).catch(() => undefined);
+    if (status?.HasDump === true) return (await revertDump(session, volume)) || status.IsHeld ? volume : undefined;
     if (status?.IsHeld === false) return undefined;
     if (status !== undefined) held.push(volume);
   }

@@ -40,7 +40,7 @@ const ARCHIVE_BODY = new RequestBody({
 });
 const STATUS = named(
   'VolumeFiles',
-  objectOf({ IsDirectory: FLAG, IsEmpty: FLAG, IsHeld: FLAG, Allocations: listOf(TEXT) }),
+  objectOf({ IsDirectory: FLAG, IsEmpty: FLAG, IsHeld: FLAG, HasDump: FLAG, Allocations: listOf(TEXT) }),
 );
 const QUERY = { ...NODE_ID, volume_id: { ...TEXT, description: 'The ID of a dynamic volume.' } };
 
@@ -72,8 +72,8 @@ export class ClientVolumeRoutes implements HttpRouteContribution {
       summary: 'Read whether a host volume has files, is held, or is in use.',
       describes: { query: QUERY, reply: STATUS },
       handle: async (request) => {
-        const { isDirectory, isEmpty, isHeld, users } = await this.#run(request, (all, volume) => all.status(volume));
-        return json({ IsDirectory: isDirectory, IsEmpty: isEmpty, IsHeld: isHeld, Allocations: users });
+        const { isDirectory, isEmpty, isHeld, hasDump, users } = await this.#run(request, (all, volume) => all.status(volume));
+        return json({ IsDirectory: isDirectory, IsEmpty: isEmpty, IsHeld: isHeld, HasDump: hasDump, Allocations: users });
       },
     }),
     defineRoute({
@@ -131,6 +131,14 @@ export class ClientVolumeRoutes implements HttpRouteContribution {
         await this.#run(request, async (all, volume) => all.write(volume, await ARCHIVE_BODY.read(request), options));
         return empty();
       },
+    }),
+    defineRoute({
+      ...COMMON,
+      path: '/v1/client/volume/:name/archive',
+      methods: ['DELETE'],
+      summary: 'Give a held host volume the files that a dump has replaced, if that dump has not been loaded.',
+      describes: { query: QUERY },
+      handle: (request) => this.#run(request, (all, volume) => all.revert(volume)).then(() => empty()),
     }),
   ];
   readonly #transfers: () => VolumeTransfers;

@@ -4,8 +4,10 @@
 //   incoming    is being unpacked, and is discarded after an interruption
 //   old         receives the volume's entries, which are moved back after an interruption
 //   installing  is what `incoming` is renamed to, which commits the restore. Its entries move into the volume
+//   previous    is what `old` is renamed to if the new files are a dump. It stays until that dump has been loaded
 //   discarded   is what `old` is renamed to before it is deleted
 //   held        exists while no task may start on the volume
+import { DUMP_FILE } from '@steppe/domain/internal';
 import { syncDirectory } from '@steppe/runtime/internal';
 import { Directory, hasCode, ifPresent, using } from '../../alloc-fs/directory.js';
 import { finishDirectory } from '../../alloc-fs/disk/attributes.js';
@@ -25,6 +27,8 @@ export function hasData(volume: Directory): boolean {
   return false;
 }
 
+export const hasDump = (volume: Directory): boolean => volume.lstat(DUMP_FILE) !== undefined;
+
 /** Keeps tasks from starting on a volume, also after a power cut. */
 export async function holdVolume(path: string): Promise<void> {
   await using(Directory.open(path), async (volume) => {
@@ -40,9 +44,16 @@ export async function holdVolume(path: string): Promise<void> {
 /** Ends a hold. The stage must be settled. */
 export const releaseVolume = (path: string): Promise<void> =>
   using(Directory.open(path), async (volume) => {
-    await removeTree(volume, STAGE);
+    if (isStage(volume) && hasDump(volume))
+      await withStage(volume, (stage) => removeTree(stage, 'held').then(() => flush(stage)));
+    else await removeTree(volume, STAGE);
     await flush(volume);
   });
+
+/** Deletes the files that a dump has replaced. */
+export async function discardPrevious(volume: Directory): Promise<void> {
+  if (isStage(volume)) await withStage(volume, (stage) => removeTree(stage, 'previous'));
+}
 
 /** Completes or undoes an interrupted replacement. @returns whether the volume is held */
 export async function settleVolume(path: string): Promise<boolean> {
@@ -60,16 +71,31 @@ export const replaceFiles = (
     withStage(volume, async (stage) => {
       try {
         await using(stage.descend(['incoming'], { create: true }), (incoming) => unpack(incoming, volume));
-        stage.mkdir('old', PRIVATE);
-        await flushTree(stage.pinnedPath);
-        await using(stage.directory('old'), (old) => moveEntries(volume, old));
-        stage.rename('incoming', stage, 'installing');
-        await flush(stage);
+        await commit(volume, stage, 'incoming');
       } finally {
         await settle(volume, stage);
       }
     }),
   );
+
+/** Gives a held volume the files that a dump has replaced, if it has had any. */
+export const revertDump = (path: string): Promise<void> =>
+  using(Directory.open(path), (volume) =>
+    withStage(volume, async (stage) => {
+      if (stage.lstat('previous') === undefined) return;
+      await commit(volume, stage, 'previous').finally(() => settle(volume, stage));
+    }),
+  );
+
+async function commit(volume: Directory, stage: Directory, source: 'incoming' | 'previous'): Promise<void> {
+  stage.mkdir('old', PRIVATE);
+  // If it is kept, it passes the owner and the mode of the volume on.
+  using(stage.directory('old'), (old) => finishDirectory(old, volume.stats));
+  await flushTree(stage.pinnedPath);
+  await using(stage.directory('old'), (old) => moveEntries(volume, old));
+  stage.rename(source, stage, 'installing');
+  await flush(stage);
+}
 
 async function settle(volume: Directory, stage: Directory): Promise<boolean> {
   const has = (name: string): boolean => stage.lstat(name) !== undefined;
@@ -80,9 +106,12 @@ async function settle(volume: Directory, stage: Directory): Promise<boolean> {
       if (isCommitted) finishDirectory(volume, source.stats);
     });
     await flush(volume);
-    stage.rename('old', stage, 'discarded');
+    // After a load that has failed, the files from before the first dump are the ones to keep.
+    const isKept = hasDump(volume) && !has('previous') && using(stage.directory('old'), hasData);
+    stage.rename('old', stage, isKept ? 'previous' : 'discarded');
     await flush(stage);
   }
+  if (!hasDump(volume)) await removeTree(stage, 'previous');
   for (const name of ['incoming', 'installing', 'discarded']) await removeTree(stage, name);
   return has('held');
 }

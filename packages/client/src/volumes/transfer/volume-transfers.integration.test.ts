@@ -90,6 +90,24 @@ test('no archive reaches out of its volume, and a refused one changes nothing', 
   expect(statSync(join(path, 'program')).mode & 0o7777).toBe(0o755);
 });
 
+test('the files that dumps replace come back on request, and are deleted once no dump waits', async () => {
+  const { path, volume, transfers, restore } = createVolume({ old: 'old' });
+  const dump = Buffer.concat([entry('steppe.dump', {}), TAR_END]);
+  for (const _ of [1, 2]) {
+    await restore(dump);
+    await transfers.release(volume);
+    writeFiles(path, { half: '' });
+  }
+  expect(await transfers.status(volume)).toMatchObject({ hasDump: true, isHeld: false });
+  await expect(transfers.revert(volume)).rejects.toThrow('is not held');
+  await transfers.hold(volume);
+  await transfers.revert(volume);
+  expect(readdirSync(path)).toEqual(['.steppe-restore', 'old']);
+  await restore(dump);
+  await restore(TAR_END);
+  expect(readdirSync(join(path, '.steppe-restore'))).toEqual(['held']);
+});
+
 test('only a held volume without users is replaced, and a held one is not backed up', async () => {
   const { volume, transfers, runners, read, write } = createVolume({ '.steppe-restore/held/forged': '' });
   await expect(write(TAR_END)).rejects.toThrow('is not held');

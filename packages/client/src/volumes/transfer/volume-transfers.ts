@@ -10,7 +10,7 @@ import { clientError } from '../../errors.js';
 import type { NodeStorage } from '../../runtime/node-storage.js';
 import type { OfferedVolumes } from '../offered-volumes.js';
 import type { VolumeHolds } from './volume-holds.js';
-import { hasData, replaceFiles, settleVolume } from './volume-stage.js';
+import { hasData, hasDump, replaceFiles, revertDump, settleVolume } from './volume-stage.js';
 
 /** The directory beside the volumes for temporary copies of databases. */
 const SCRATCH = '.copies';
@@ -33,6 +33,8 @@ export interface VolumeStatus {
   readonly isDirectory: boolean;
   readonly isEmpty: boolean;
   readonly isHeld: boolean;
+  /** Whether it has a restored dump that its job has not loaded yet. */
+  readonly hasDump: boolean;
   /** The IDs of the allocations that may be using the volume. */
   readonly users: readonly string[];
 }
@@ -64,11 +66,13 @@ export class VolumeTransfers {
 
   async status({ path }: LocalVolume): Promise<VolumeStatus> {
     await this.#requirePresent(path);
+    const isHeld = await this.#deps.holds.load(path);
     const directory = ifPresent(() => Directory.open(path));
+    const content = directory && using(directory, (top) => ({ isEmpty: !hasData(top), hasDump: hasDump(top) }));
     return {
       isDirectory: directory !== undefined,
-      isEmpty: directory !== undefined && !using(directory, hasData),
-      isHeld: await this.#deps.holds.load(path),
+      ...(content ?? { isEmpty: false, hasDump: false }),
+      isHeld,
       users: this.#usersOf(path),
     };
   }
@@ -115,6 +119,11 @@ export class VolumeTransfers {
       await replaceFiles(path, (incoming, volume) => unpackVolume(buffers(), incoming, { volume, takesOwner }));
     };
     return withCause(this.#deps.holds.inTurn(path, replace, signal));
+  }
+
+  /** Undoes the restore of a dump in a held volume that no task uses. */
+  revert({ path }: LocalVolume): Promise<void> {
+    return withCause(this.#deps.holds.inTurn(path, () => this.#requireAtRest(path).then(() => revertDump(path))));
   }
 
   async *#send(path: string, { copies, sinceMs }: ReadOptions): AsyncGenerator<Uint8Array> {
