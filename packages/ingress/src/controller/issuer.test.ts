@@ -23,6 +23,7 @@ function start(file = join(createTempDirectory(), 'orders.json')) {
   const [clock, logger] = [new SimClock(), new RecordingLogger()];
   const world = { isDown: false, address: '192.0.2.1', pair: undefined as { chain: string; key: string } | undefined };
   const ordered: string[] = [];
+  const steps: string[] = [];
   const issuer = new Issuer(
     { server: '', file },
     {
@@ -32,17 +33,18 @@ function start(file = join(createTempDirectory(), 'orders.json')) {
       prepare: () => Promise.resolve(''),
       acme: {
         open: () => (world.isDown ? Promise.reject(new Error('down')) : Promise.resolve({} as never)),
+        close: (host) => void steps.push(`close ${host}`),
         order: (_, host) => {
           ordered.push(host);
           return world.pair ? Promise.resolve(world.pair) : Promise.reject(new Error('refused'));
         },
       },
       lookUp: (host) => (host.endsWith('a') ? new Promise(() => undefined) : Promise.resolve([world])),
-      onIssued: () => undefined,
+      onIssued: ({ names }) => void steps.push(`store ${names.join()}`),
     },
   );
   issuer.start();
-  return { clock, logger, world, ordered, issuer, file };
+  return { clock, logger, world, ordered, steps, issuer, file };
 }
 
 test('a quota outlasts a restart, and its namespace is warned once', async () => {
@@ -86,4 +88,14 @@ test('a renewal begins when it is due, and one that is due on arrival does not r
     return ordered.length;
   };
   expect([await after(75_000), await after(10_000), await after(200_000), await after(100_000)]).toEqual([0, 1, 1, 2]);
+});
+
+test('an order is closed only after its certificate is stored', async () => {
+  const { clock, world, steps, issuer } = start();
+  issuer.setDemands([needOf('new.b')], QUOTAS);
+  await clock.advance(1_000);
+  expect(steps).toEqual([]);
+  world.pair = await createKeyPair('new.b', clock.now(), 600_000);
+  await clock.advance(70_000);
+  expect(steps).toEqual(['store new.b', 'close new.b']);
 });

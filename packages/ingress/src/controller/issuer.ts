@@ -27,10 +27,11 @@ interface IssuerDeps {
   readonly clock: Clock;
   readonly logger: Logger;
   readonly loggerOf: (namespace: string) => Logger;
-  readonly acme: Pick<AcmeClient, 'open' | 'order'>;
+  readonly acme: Pick<AcmeClient, 'open' | 'order' | 'close'>;
   /** Waits until challenges can be answered, and resolves with the key of the ACME account. */
   readonly prepare: () => Promise<string>;
   readonly lookUp: (host: string) => Promise<readonly { readonly address: string }[]>;
+  /** Stores a certificate on the disk before it returns, if the disk allows that. */
   readonly onIssued: (certificate: Certificate) => void;
 }
 
@@ -132,15 +133,16 @@ export class Issuer {
 
   /** Records the outcome of an order. It never rejects. */
   async #settle({ host, namespace }: CertificateNeed, order: Promise<KeyPair>): Promise<void> {
-    const { clock, loggerOf, onIssued } = this.#deps;
+    const { clock, loggerOf, acme, onIssued } = this.#deps;
     try {
       const certificate = parseCertificate({
         ...(await order),
         authority: authorityOf(this.#options.server),
         namespace,
       });
+      if (certificate !== undefined) onIssued(certificate);
+      acme.close(host);
       if (certificate === undefined) throw new Error('the certificate cannot be read');
-      onIssued(certificate);
       const leftMs = certificate.untilMs - clock.now();
       if (leftMs <= 0) throw new Error('by the clock of this node, the new certificate has expired');
       this.#renewNotBeforeMs.set(host, clock.now() + leftMs / 2);
