@@ -139,6 +139,54 @@ describe.each(['slack', 'discord'] as const)('a mock of %s', (format) => {
   });
 });
 
+test.each(['slack', 'text', 'json'] as const)(
+  'the format %s has the whole message in `text`, without markup',
+  async (format) => {
+    let text = '';
+    const address = await startReceiver((body) => [({ text } = JSON.parse(body)) && 200]);
+    await send(address, format, ONE);
+    expect(text).toBe(`Steppe in north: 1 critical, 1 ended\n\`\`\`\n${ONE_TEXT.replaceAll('`', "'")}\n\`\`\``);
+    for (const message of [...FLOODS, notification([finding(HOSTILE, { cause: HOSTILE, remedy: HOSTILE })])]) {
+      await send(address, format, message);
+      expect(text).toMatch(/^[\w ,:]+\n```\n[^`<>&@]+\n```$/);
+      expect(Buffer.byteLength(text)).toBeLessThanOrEqual(4_000);
+    }
+  },
+);
+
+test.each([
+  ['OK (not found)', 'does not know this check'],
+  ['OK (rate limited)', 'has ignored the request'],
+  ['{"ok":false,"msg":"sesame"}', 'reports a failure; check the address'],
+  ['{"success":false}', 'reports a failure'],
+])('the status 200 with %s is a failure', async (body, error) => {
+  const address = await startReceiver(() => [200, {}, body]);
+  const { send: deliver, ping } = createDelivery({ webhook: address, ping: address }, new SystemClock());
+  await expect(ping?.()).rejects.toThrow(error);
+  await expect(deliver?.(ONE)).rejects.toThrow(error);
+});
+
+test('a webhook that keeps refusing gets a request every ten minutes in the end', async () => {
+  let count = 0;
+  const clock = new SimClock();
+  const delivery = createDelivery({ webhook: await startReceiver(() => [++count && 404]) }, clock);
+  for (let poll = 0; poll < 180; poll += 1) {
+    await expect(delivery.send?.(ONE)).rejects.toThrow('cannot deliver');
+    await clock.advance(20_000);
+  }
+  expect(count).toBe(13);
+});
+
+test('after a success that uses up the quota, nothing is sent until that is renewed', async () => {
+  const clock = new SimClock();
+  const headers = { 'x-ratelimit-remaining': '0', 'x-ratelimit-reset-after': '30' };
+  const delivery = createDelivery({ webhook: await startReceiver(() => [200, headers]) }, clock);
+  await delivery.send?.(ONE);
+  await expect(delivery.send?.(ONE)).rejects.toThrow('asked for a pause');
+  await clock.advance(30_000);
+  await delivery.send?.(ONE);
+});
+
 test('JSON has the fields of doctor, and a bounded size', async () => {
   const bodies: unknown[] = [];
   const address = await startReceiver((body) => [bodies.push(JSON.parse(body)) && 204]);
@@ -180,6 +228,7 @@ test('a reply without an end is a success, and no reply is a failure in time', a
 test.each([
   [{ 'retry-after': '30' }, 30_000],
   [{ 'retry-after': '1500', 'x-ratelimit-reset-after': '1.5' }, 1_500],
+  [{ 'retry-after': '1337', 'x-ratelimit-reset-after': '64.57', 'x-ratelimit-scope': 'shared' }, 1_337_000],
   [{ 'retry-after': 'Fri, 01 Jan 2100 00:00:00 GMT' }, 3_600_000],
 ])('after a 429 with %j, nothing is sent for %d ms', async (headers, ms) => {
   let count = 0;

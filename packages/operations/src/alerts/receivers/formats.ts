@@ -2,7 +2,7 @@
 import { criticalFirst, isCritical, type AlertSummary, type FiringAlert } from '../notification.js';
 import { bodyOf, clip, takeFitting, titleOf, type Message } from './notification-text.js';
 
-export const FORMAT_NAMES = ['slack', 'discord', 'ntfy', 'json'] as const;
+export const FORMAT_NAMES = ['slack', 'discord', 'ntfy', 'text', 'json'] as const;
 export type Format = (typeof FORMAT_NAMES)[number];
 
 export interface Payload {
@@ -15,10 +15,14 @@ const HOSTS: readonly (readonly [RegExp, Format])[] = [
   [/^hooks\.slack(?:-gov)?\.com$/, 'slack'],
   [/^(?:canary\.|ptb\.)?discord(?:app)?\.com$/, 'discord'],
   [/^ntfy\.sh$/, 'ntfy'],
+  [/^chat\.googleapis\.com$/, 'text'],
 ];
 const SUPPRESS_EMBEDS = 4;
+/** Slack splits a longer `text`, and so does Mattermost with its oldest database schema. */
+const MAX_TEXT_BYTES = 4_000;
+const FULL_WIDTH_OFFSET = 0xfee0;
 /** This limit applies to each of the two lists, because many web servers refuse bodies over 100 kB. */
-const MAX_JSON_BYTES = 45_000;
+const MAX_JSON_BYTES = 42_000;
 const MAX_JSON_FIELD = 2_000;
 
 export const formatOf = ({ hostname }: URL): Format => HOSTS.find(([host]) => host.test(hostname))?.[1] ?? 'json';
@@ -31,7 +35,24 @@ const asJson = (value: object): Payload => ({
 /** Breaks up URLs, because chat clients turn them into links even in plain text. */
 const withoutLinks = (text: string): string => text.replaceAll('://', '[:]//');
 
-/** A section has up to 3,000 characters. Push notifications show `text`. */
+/**
+ * Chat servers differ in how they escape these characters, and some act on mentions even in a code block. Each is
+ * therefore replaced with its full-width form, which looks alike and means nothing to any of them.
+ */
+const withoutMarkup = (text: string): string =>
+  withoutLinks(text)
+    .replaceAll('`', "'")
+    .replaceAll(/[&<>@]/g, (character) => String.fromCharCode(character.charCodeAt(0) + FULL_WIDTH_OFFSET));
+
+/** The whole message in at most `maxBytes`. A code block shows neither Markdown nor links, and only backticks end it. */
+function inCodeBlock(message: Message, maxBytes: number, escape: (text: string) => string): string {
+  const [head, tail] = [`${titleOf(message)}\n\`\`\`\n`, '\n```'];
+  return head + bodyOf(message, { maxBytes: maxBytes - head.length - tail.length, escape }) + tail;
+}
+
+const chatText = (message: Message): string => inCodeBlock(message, MAX_TEXT_BYTES, withoutMarkup);
+
+/** Slack shows the blocks, in which a section has up to 3,000 characters. Servers that imitate it show only `text`. */
 function slack(message: Message): Payload {
   const escape = (text: string): string =>
     withoutLinks(text).replaceAll('&', '&amp;').replaceAll('<', '&lt;').replaceAll('>', '&gt;');
@@ -40,15 +61,13 @@ function slack(message: Message): Payload {
     { type: 'header', text: plain(titleOf(message)) },
     { type: 'section', text: plain(bodyOf(message, { maxBytes: 3_000, escape })) },
   ];
-  return asJson({ text: titleOf(message), mrkdwn: false, unfurl_links: false, unfurl_media: false, blocks });
+  return asJson({ text: chatText(message), mrkdwn: false, unfurl_links: false, unfurl_media: false, blocks });
 }
 
-/** A message has up to 2,000 characters. A code block shows neither Markdown nor links, and only backticks end it. */
+/** A message has up to 2,000 characters. */
 function discord(message: Message): Payload {
-  const head = `${titleOf(message)}\n\`\`\`\n`;
-  const body = bodyOf(message, { maxBytes: 1_996 - head.length, escape: (text) => text.replaceAll('`', "'") });
   const payload = asJson({
-    content: `${head}${body}\n\`\`\``,
+    content: inCodeBlock(message, 2_000, (text) => text.replaceAll('`', "'")),
     allowed_mentions: { parse: [] },
     flags: SUPPRESS_EMBEDS,
   });
@@ -93,7 +112,16 @@ function json(message: Message): Payload {
     Ended,
     MoreBegan: message.began.length - Began.length,
     MoreEnded: message.ended.length - Ended.length,
+    // This is the default format, so a chat server at an unknown host must find the message too.
+    text: chatText(message),
   });
 }
 
-export const FORMATS: Readonly<Record<Format, (message: Message) => Payload>> = { slack, discord, ntfy, json };
+export const FORMATS: Readonly<Record<Format, (message: Message) => Payload>> = {
+  slack,
+  discord,
+  ntfy,
+  // Google Chat refuses fields that it does not know.
+  text: (message) => asJson({ text: chatText(message) }),
+  json,
+};

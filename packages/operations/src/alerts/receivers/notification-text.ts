@@ -36,7 +36,7 @@ export function titleOf({ region, began, ended, testOf }: Message): string {
     .filter(([, count]) => count > 0)
     .map(([name, count]) => `${count} ${name}`);
   const name = region.slice(0, 64).replaceAll(/[^\w-]/g, '-');
-  return `Steppe${name && ` in ${name}`}: ${testOf === undefined ? counts.join(', ') : 'test message'}`;
+  return `Steppe${name && ` in ${name}`}: ${testOf === undefined ? counts.join(', ') || 'messages arrive again' : 'test message'}`;
 }
 
 /**
@@ -46,6 +46,8 @@ export function titleOf({ region, began, ended, testOf }: Message): string {
 export function bodyOf({ began, ended, testOf }: Message, { maxBytes, escape }: TextRules): string {
   const field = (text: string, length: number): string => escape(clip(oneLine(text), length));
   if (testOf !== undefined) return `The node ${field(testOf, MAX_SUBJECT)} can deliver notifications to this address.`;
+  if (began.length + ended.length === 0)
+    return 'An earlier message could not be delivered, and is outdated now. `steppe notifications status` shows the failure.';
   const nameOf = ({ check, subject }: AlertSummary): string => `${check}: ${field(subject, MAX_SUBJECT)}`;
   const endLine = (finding: AlertSummary): string => `[ended] ${nameOf(finding)}`;
   const line = (finding: FiringAlert): string => `[${finding.severity}] ${nameOf(finding)}`;
