@@ -20,6 +20,7 @@ import { Domains } from './app/domains.js';
 import { AppLogs } from './app/logs.js';
 import { Processes } from './app/processes.js';
 import { Releases } from './app/releases.js';
+import { useFailingApps } from './app/use-failing-apps.js';
 import { useTraffic } from './app/use-traffic.js';
 import { keyOf } from './job/job-key.js';
 import { Reason } from './job/job-state.js';
@@ -68,7 +69,8 @@ function Loaded({ app, live, healths }: LoadedProps) {
   const find = healthFinder(healths.value);
   const ingress = useLive('/v1/steppe/ingress', { namespace: Namespace });
   const traffic = useTraffic(app, ingress.value);
-  const { status, reason, causes } = appHealth(app, find, ingress.value);
+  const failing = useFailingApps(Namespace, ingress.value);
+  const { status, reason, causes } = appHealth(app, find, ingress.value, failing);
   const isDeployed = app.Releases.length > 0;
   const note =
     healths.status === 403 ? 'Your token needs the capability list-jobs to see the health of this app' : reason;

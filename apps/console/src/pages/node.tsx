@@ -33,7 +33,7 @@ export function Node() {
   const [query] = useQuery();
   // The volumes have pages of their own.
   const { from = '' } = query['tab'] === 'csi' ? {} : query;
-  const allocations = useLive('/v1/node/{id}/allocations', { id, ...newestPage(from) });
+  const allocations = useLive('/v1/node/{id}/allocations', { id, brief: true, ...newestPage(from) });
   const isPartial = from !== '' || allocations.nextToken !== undefined;
   const counted = useLive(isPartial ? '/v1/steppe/node/{id}/allocation-counts' : undefined, { id });
   const counts = isPartial ? counted.value : allocations.value && countsOf(allocations.value, node?.DrainStrategy);

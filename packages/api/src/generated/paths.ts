@@ -574,6 +574,11 @@ export interface Allocation {
   NextAllocation?: string;
   NodeID: string;
   NodeName?: string;
+  PortRoles?: {
+    /** Only in a brief list of a node: the parent of the job, or else the job. */ OwnerID: string;
+    Private: readonly string[];
+    Services: readonly string[];
+  };
   PreemptedAllocations?: readonly string[];
   PreemptedByAllocation?: string;
   PreviousAllocation?: string;
@@ -1285,6 +1290,19 @@ export interface CpuStats {
   UserMode: number;
 }
 
+export interface Crash {
+  AllocID: string;
+  Group: string;
+  /** `exit`, `oom`, or `check` for a restart after a failed health check. */
+  Kind: string;
+  /** One line. It may quote output, and so contain secrets. */
+  Reason: string;
+  /** `Reason` without quoted output. */
+  Summary: string;
+  Task: string;
+  Time: string;
+}
+
 export interface DNSConfig {
   Options: readonly string[] | null;
   Searches: readonly string[] | null;
@@ -1658,6 +1676,16 @@ export interface FailedPlacement {
   Scores: unknown;
 }
 
+export interface FailingApp {
+  App: string;
+  /** The requests with a status from 500. */
+  Failures: number;
+  Namespace: string;
+  Requests: number;
+  /** The period that the figures cover. */
+  Seconds: number;
+}
+
 export interface FieldDiff {
   Annotations: readonly string[] | null;
   Name: string;
@@ -2008,6 +2036,11 @@ export interface ImportResult {
 
 export interface IngressStatus {
   /** That of its node; empty unless it is healthy and serves one of the namespaces. */ Address: string;
+  Counters?: {
+    /** The allocation that has the counters; empty unless they are on and it is healthy. */ AllocID: string;
+    /** Whether it counts the failed requests of apps. That of 0.6.0 does not. */
+    Enabled: boolean;
+  };
   Domains: readonly {
     App: string;
     Name: string;
@@ -2157,6 +2190,13 @@ export interface JobHealth {
     Summary: string;
   };
   ChildID?: string;
+  Crashes?: {
+    /** The crashes of a service or system job since `Since`. */ Count: number;
+    /** The last ten, the newest first. Lists have only the newest. */
+    Recent: readonly Crash[];
+    /** The last crash that has followed two days without one. */
+    Since: string;
+  };
   DeploymentID?: string;
   Desired?: number;
   EvalID?: string;
@@ -2236,6 +2276,8 @@ export interface JobInput {
 export interface JobListStub {
   CreateIndex: number;
   Datacenters: readonly string[] | null;
+  /** Only with `brief`: whether it runs a faulty file server of an earlier `steppe deploy`. */
+  HasFaultyHelper?: boolean;
   ID: string;
   JobModifyIndex: number;
   JobSummary: JobSummary;
@@ -6327,6 +6369,10 @@ export interface Paths {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
         meta?: boolean;
+        /** Leaves out what a job can make large: `Datacenters`, the groups of `JobSummary`, and all of `Meta` except `meta_keys`. */
+        brief?: boolean;
+        /** With `brief` and `meta`: the keys to list, separated by commas. A value above 16 Ki characters is left out. */
+        meta_keys?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6755,6 +6801,8 @@ export interface Paths {
         paged?: boolean;
         per_page?: number;
         next_token?: string;
+        /** Replaces each `Job`, which can be large, with `PortRoles`. */
+        brief?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -7463,8 +7511,8 @@ export interface Paths {
     get: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
-        /** Returns only objects whose id starts with this text. */
-        prefix?: string;
+        /** Leaves empty what an app can make large: `Domains`, `InitialValues`, `SucceededSteps` and `Volumes`. `Revertible` is false. */
+        brief?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -7473,8 +7521,33 @@ export interface Paths {
         index?: number;
         /** Longest time to wait, such as `60s`. Default: 5 minutes. */
         wait?: string;
+        /** Returns only objects whose id starts with this text. */
+        prefix?: string;
+        /** Returns only objects that match this expression. */
+        filter?: string;
+        /** Number of objects on a page; 0 for all. */
+        per_page?: number;
+        /** Starts at this object, which `X-Nomad-NextToken` of the previous page names. */
+        next_token?: string;
+        /** Whether to return the newest objects first. */
+        reverse?: boolean;
       };
       reply: readonly App[];
+    };
+  };
+  '/v1/steppe/client/ingress/{id}/failing-apps': {
+    /** List the apps whose visitors get errors, from an allocation of the ingress. */
+    get: {
+      parameters: {
+        id: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+        /** Whether any server may answer, not only the leader. */
+        stale?: boolean;
+      };
+      reply: readonly FailingApp[];
     };
   };
   '/v1/steppe/client/ingress/{id}/requests/{app}': {

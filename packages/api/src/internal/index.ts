@@ -5,7 +5,9 @@
 // The console imports only this package.
 export {
   cronId,
+  describeFailures,
   describeTraffic,
+  recentCrashes,
   isAppPart,
   isAppService,
   marksOf,

@@ -33,5 +33,5 @@ export async function provideController(
   const cannotReadStorage = before === undefined || (isMove && before.isIssuer !== true);
   if (cannotReadStorage && earlier !== undefined && running !== undefined)
     await takeOverStorage(session, running.ID, earlier);
-  return { ...program, isIssuer: true };
+  return { ...program, isIssuer: true, countsRequests: true };
 }

@@ -6,7 +6,7 @@ import type { Artifact, Runtime, Strings, TaskCommand } from '../record/app-spec
 /** The name of the task in each group. */
 export const APP_TASK = 'app';
 export const APP_DIRECTORY = 'local/app';
-export const HELPER_DIRECTORY = 'local/helper';
+export { HELPER_DIRECTORY } from '@steppe/domain/apps/internal';
 export const NODE_DIRECTORY = 'local/node';
 /** The hashed assets of earlier releases, each in a directory of its own. */
 export const PREVIOUS_DIRECTORY = 'local/previous';

@@ -1,11 +1,17 @@
 import type { Job, JobInput, TaskGroupInput, UpdateStrategyInput } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
-import { APP_META, BUILD_RULES, splitStored, variablePath } from '@steppe/domain/apps/internal';
+import {
+  APP_META,
+  BUILD_RULES,
+  HELPER_VERSION,
+  servesFiles,
+  splitStored,
+  variablePath,
+} from '@steppe/domain/apps/internal';
 import { PRIVATE_PORTS_META, withImplicitConstraints } from '@steppe/domain/internal';
 import { routeTags } from '#ingress';
 import { INGRESS } from '#ingress-job';
 import { splitTimeouts } from '../earlier/later-settings.js';
-import { HELPER_VERSION, servesFiles } from '../earlier/helper-version.js';
 import { processNamed, type AppSpec, type ServiceSettings, type Strings } from '../record/app-spec.js';
 import { CHECK_TIMEOUT_MS, MIN_HEALTHY_MS } from '../record/settings.js';
 import { APP_TASK, composed, constraintsOf, nanoseconds, scopeFields, taskFields, valueFields } from './app-runtime.js';

@@ -3,7 +3,16 @@ import { cronId, stepId } from '@steppe/domain/apps/internal';
 import { judgeBackup, type BackupRecord } from './backup-record.js';
 
 export interface AppProblem {
-  readonly Kind: 'volume' | 'process' | 'drain' | 'release' | 'release-step' | 'cron' | 'domain' | 'backup';
+  readonly Kind:
+    | 'volume'
+    | 'process'
+    | 'drain'
+    | 'release'
+    | 'release-step'
+    | 'cron'
+    | 'domain'
+    | 'requests'
+    | 'backup';
   readonly Message: string;
 }
 

@@ -7,6 +7,7 @@ import type { AppState } from '../record/app-state.js';
 import { readTraffic } from './app-requests.js';
 import { readAppStatus, type AppStatus } from './app-status.js';
 import { checkDomains, withDomains } from './domain-health.js';
+import { askFailingApps, UNCOUNTED, withFailingRequests } from './failing-requests.js';
 import { hasPrivatePort, privatePortWarnings } from './private-port.js';
 
 /** The status as `app status -json` prints it. */
@@ -33,18 +34,28 @@ interface AppReport {
 export async function readAppReport(client: ApiClient, app: AppState): Promise<AppReport> {
   const { name, namespace, job } = app;
   const [own, ingress] = await Promise.all([readAppStatus(client, app), readIngress(client, { namespace })]);
-  const findings = await checkDomains(ingress, { name, namespace, domains: own.Domains });
+  const [findings, failing] = await Promise.all([
+    checkDomains(ingress, { name, namespace, domains: own.Domains }),
+    askFailingApps(client, ingress, namespace),
+  ]);
   const isServed = ingress.Namespaces.includes(namespace);
   const exposures = await privatePortWarnings(client, job, isServed);
   const isReachable = isServed && ingress.HasController && own.Processes.some(({ Name }) => Name === 'web');
+  const uncounted =
+    isReachable && ingress.Counters?.Enabled === false ? [`${UNCOUNTED}; \`steppe doctor\` shows what to do`] : [];
   return {
     status: {
-      ...withDomains(own, findings),
+      ...withFailingRequests(withDomains(own, findings), failing),
       NodeVersion: app.spec?.runtime.node ?? '',
       HasPrivatePort: hasPrivatePort(job, isServed) && exposures.length === 0,
       PrivateAddress: isReachable ? `http://${privateHost(namespace, name)}:${PRIVATE_PORT}` : '',
       ...(await readTraffic(client, ingress, app)),
     },
-    warnings: [...(job === undefined ? [] : helperWarnings(job)), ...findings.map(({ text }) => text), ...exposures],
+    warnings: [
+      ...(job === undefined ? [] : helperWarnings(job)),
+      ...findings.map(({ text }) => text),
+      ...exposures,
+      ...uncounted,
+    ],
   };
 }

@@ -1,6 +1,6 @@
-import type { AllocationListStub, ApiClient, App, AppRelease, JobHealth } from '@steppe/api';
+import type { AllocationListStub, ApiClient, App, AppRelease, Crash, JobHealth } from '@steppe/api';
 import { unlessMissing } from '@steppe/api/internal';
-import { CRON_PREFIX, cronId, STEP_PART, stepId } from '@steppe/domain/apps/internal';
+import { CRON_PREFIX, cronId, recentCrashes, STEP_PART, stepId } from '@steppe/domain/apps/internal';
 import { TIME_LIMIT } from '@steppe/domain/internal';
 import { listAddresses } from '../apply/await-rollout.js';
 import { hasEnded } from '../apply/batch-allocation.js';
@@ -30,6 +30,8 @@ export interface AppStatus extends AppHealth, Pick<App, 'Name' | 'Namespace' | '
     Releases: readonly (number | null)[];
   }>[];
   readonly CronTasks: readonly (App['CronTasks'][number] & Readonly<{ Schedule: string; LastRun: Run | null }>)[];
+  /** The last crashes of its processes within a week, the newest first. */
+  readonly Crashes: readonly Crash[];
   readonly Volumes: readonly Readonly<{ Name: string; Source: string; Path: string; NodeID: string; State: string }>[];
   /**
    * When the last successful backup of the app's volumes began, in Unix nanoseconds, or `null` if there is none yet.
@@ -79,6 +81,7 @@ export async function readAppStatus(client: ApiClient, app: AppState): Promise<A
       Schedule: scheduleOf(app, task),
       LastRun: lastRun(runs, `${CRON_PREFIX}${task.Name}`),
     })),
+    Crashes: recentCrashes(jobs.get(name), Date.now()),
     Volumes: mounts.map(({ source, destination, problem }) => {
       const [volume] = volumesNamed(app, source);
       const State = problem?.kind ?? volume?.State ?? 'unknown';

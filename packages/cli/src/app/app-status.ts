@@ -13,7 +13,7 @@ import { COMMON_FLAGS, openApp } from './find-app.js';
 export const appStatus = defineCommand({
   flags: { ...COMMON_FLAGS, json: { kind: 'bool', usage: 'print JSON' } },
   takes: '',
-  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, recent requests, processes, pre-deploy step, cron tasks and volumes.',
+  help: 'Shows the health of an app with the causes of its problems, and its release, addresses, recent requests, processes, pre-deploy step, cron tasks, volumes and recent crashes.',
   run: async ({ flags, io }) => {
     const { client, app } = await openApp(flags, io);
     const { job } = app;
@@ -77,7 +77,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }
 
-const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: ShownStatus): readonly string[] => [
+const tablesOf = ({ Processes, CronTasks, Volumes, Crashes, Problems }: ShownStatus): readonly string[] => [
   formatTable(
     ['Process', 'Running', 'Desired', 'Releases'],
     Processes.map(({ Name, Running, Desired, Releases }) => [
@@ -99,6 +99,10 @@ const tablesOf = ({ Processes, CronTasks, Volumes, Problems }: ShownStatus): rea
   formatTable(
     ['Volume', 'Mounted At', 'Node', 'State'],
     Volumes.map(({ Source, Path, NodeID, State }) => [Source, Path, NodeID.slice(0, 8) || '-', State]),
+  ),
+  formatTable(
+    ['Crashed', 'Process', 'Instance', 'Cause'],
+    Crashes.map(({ Time, Group, AllocID, Reason }) => [formatTime(Time), Group, AllocID.slice(0, 8), oneLine(Reason)]),
   ),
   Problems.length === 0 ? '' : section('Problems', Problems.map(({ Message }) => `* ${oneLine(Message)}`).join('\n')),
 ];

@@ -4,6 +4,7 @@ import { updateBackupRecord } from '@steppe/apps/internal';
 import { POLL_MS, Watcher, type Notification } from '@steppe/operations/alerts/internal';
 import { skippedChecks } from '@steppe/operations/diagnosis/internal';
 import { SimClock } from '@steppe/testing';
+import type { SeenRequest } from '../testing/scripted-agent.js';
 import { broken, CRON, denied, Shop } from '../testing/shop.js';
 
 const CANARY = 'canary-7f3a';
@@ -16,7 +17,7 @@ const DOCTOR = `
 
 class Watch {
   readonly notifications: Notification[] = [];
-  readonly paths: string[] = [];
+  readonly requests: SeenRequest[] = [];
   readonly #clock = new SimClock();
   #watcher!: Watcher;
   #token = '';
@@ -37,7 +38,7 @@ class Watch {
       node_id === undefined ? undefined : { body: { stats: { client: { node_id } } } };
     shop.intercept['GET /v1/agent/diagnostics'] = ({ query }) =>
       'node_id' in query ? { body: diagnostics } : undefined;
-    shop.intercept['*'] = ({ path }) => void watch.paths.push(path);
+    shop.intercept['*'] = (request) => void watch.requests.push(request);
     watch.restart();
     expect(await watch.poll(1)).toEqual([]);
     return watch;
@@ -212,11 +213,50 @@ test.each([
   expect(await watch.poll()).toEqual(['ended the region']);
 });
 
-test('only the first poll reads the jobs of apps', async () => {
-  const watch = await Watch.start(await Shop.deployed());
-  expect(watch.paths.splice(0)).toContain('/v1/job/shop');
-  await watch.poll(1);
-  expect(watch.paths).not.toContain('/v1/job/shop');
+test('nothing that the watcher reads grows with the size of a job', async () => {
+  const shop = await Shop.deployed();
+  const long = (count: number): string[] => Array.from({ length: count }, (_, n) => `${n}`.padEnd(200, 'x'));
+  const [task] = shop.job().TaskGroups?.[0]?.Tasks ?? [];
+  const Tasks = [{ Name: 'app', Driver: 'node', Config: task?.Config ?? {} }];
+  const Meta = { steppe_deploy: 'true', steppe_backup: 'x'.repeat(100_000), note: 'x'.repeat(100_000) };
+  const TaskGroups = long(100).map((Name) => ({ Name, Count: 0, Tasks }));
+  for (const ID of ['huge', 'huge/backup'])
+    await shop.api.put('/v1/jobs', {}, { Job: { ID, Meta, Datacenters: long(100), TaskGroups } });
+  await shop.api.put('/v1/steppe/app/{name}', { name: 'unborn' }, { InitialValues: { key: 'x'.repeat(50_000) } });
+  const watch = await Watch.start(shop);
+  const requests = watch.requests.filter(({ path }) => /^\/v1\/(?:jobs?|steppe)\b/.test(path));
+  expect(requests.map(({ path }) => path)).toEqual(expect.arrayContaining(['/v1/jobs', '/v1/steppe/apps']));
+  for (const { path, query } of requests) {
+    const reply = await fetch(`${shop.address}${path}?${new URLSearchParams(query)}`, {
+      headers: { 'X-Nomad-Token': shop.server.token },
+    });
+    expect([path, (await reply.text()).length < 5_000]).toEqual([path, true]);
+  }
+});
+
+test('a crash is told once, and the app shows it with its cause until it is destroyed', async () => {
+  const shop = await Shop.deployed();
+  const watch = await Watch.start(shop);
+  await shop.node.crash();
+  // A restart replaces the allocation, and garbage collection removes it.
+  await shop.succeed('app restart');
+  await shop.api.put('/v1/system/gc', {});
+  expect(await watch.poll()).toEqual([
+    expect.stringMatching(/^job shop in default: It has crashed at [^|]*Exit Code: 1$/),
+  ]);
+  await shop.node.crash();
+  await shop.succeed('app restart');
+  watch.restart();
+  expect(await watch.poll()).toEqual([]);
+  const { out } = await shop.succeed('app status');
+  expect([out.match(/^Health += (.*)/m)?.[1], out.match(new RegExp(`web .* ${CANARY}$`, 'gm'))?.length]).toEqual([
+    'healthy',
+    2,
+  ]);
+  expect((await shop.run('doctor')).out).toContain('It has crashed 2 times since');
+  await shop.purge('shop');
+  await shop.succeed('deploy');
+  expect((await shop.succeed('app status')).out).not.toContain('Crashed');
 });
 
 test('the reason from a server that reports no cause is left out of a notification, but the doctor shows it', async () => {

@@ -85,6 +85,25 @@ export class SimulatedNode {
     await this.#services.nodes.updateStatus(this.id, this.#credentials.secret, status);
   }
 
+  /** Lets the tasks that run exit with 1, and restarts them. Each report is sent twice, as after a timeout. */
+  async crash(): Promise<void> {
+    const { state, reports } = this.#services;
+    for (const { id, taskStates } of state.snapshot().find(ALLOCATIONS, 'node', this.id)) {
+      const { app } = taskStates;
+      if (app?.state !== 'running') continue;
+      const timeMs = Math.max(Date.now(), ...app.events.map((event) => event.timeMs + 1));
+      const exit = this.#reportOf(id, 'failed').taskStates['app']?.events.toReversed() ?? [];
+      const events = [...app.events, ...exit.map((event) => ({ ...event, timeMs }))];
+      const report = {
+        id,
+        clientStatus: 'running',
+        clientDescription: '',
+        taskStates: { app: { ...app, events } },
+      } as const;
+      for (const _ of [1, 2]) await reports.report(this.#credentials, [report]);
+    }
+  }
+
   /** @returns whether it had anything to report */
   async report(): Promise<boolean> {
     const { state, reports, volumes } = this.#services;

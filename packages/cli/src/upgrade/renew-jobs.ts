@@ -3,7 +3,7 @@
 import { BUILD } from '@steppe/agent-core';
 import type { ApiClient } from '@steppe/api';
 import { hasFaultyHelper, readAppState, renewIngress, requireDerivable, unlessWithoutAcl } from '@steppe/apps/internal';
-import { isAppService, marksOf } from '@steppe/domain/apps/internal';
+import { APP_META, isAppService, marksOf } from '@steppe/domain/apps/internal';
 import { NOTIFICATIONS, renewWatcher } from '@steppe/operations/alerts/internal';
 import { BACKUPS_JOB, renewBackups } from '@steppe/operations/backups/internal';
 import { findInstallations, localConnection } from '@steppe/operations/diagnosis/internal';
@@ -36,7 +36,9 @@ export async function renewJobs({ flags, io }: RenewalContext): Promise<Renewal>
   const client = clientFor('*');
   const obstacle = await findObstacle(client).catch(errorMessage);
   if (obstacle !== undefined) return { obstacle };
-  const apps = (await client.get('/v1/jobs', { meta: true })).filter((job) => isAppService(marksOf(job)));
+  const apps = (await client.get('/v1/jobs', { meta: true, brief: true, meta_keys: APP_META.owner })).filter((job) =>
+    isAppService(marksOf(job)),
+  );
   const steps: Readonly<Record<string, () => Promise<number | void>>> = {
     'the job of the backups': () =>
       renewBackups(createInstallSession(clientFor(BACKUPS_JOB.namespace), io), listBackupsProgram),

@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { allocationCause, RECOVERY_MS, type CauseSource } from './allocation-cause.js';
+import { allocationCause, newCrashes, RECOVERY_MS, type CauseSource } from './allocation-cause.js';
 import { checkDetails } from './check-events.js';
 import { TASK_STATE_WIRE, type TaskEvent, type TaskState } from './task-state.js';
 
@@ -155,4 +155,23 @@ test.each([
     output: quoted,
     summary: expect.not.stringContaining('SECRET'),
   });
+});
+
+const UNWELL = event('Restart Signaled', 'healthcheck: check "up" unhealthy');
+const LATER_EXIT = { ...exit(2), timeMs: NOW_MS + 1 };
+
+test.each<[string, readonly TaskEvent[], readonly TaskEvent[], readonly string[]]>([
+  ['an exit', [STARTED], [STARTED, exit(1), RESTARTING], ['exit']],
+  ['a kill for memory', [STARTED], [STARTED, exit(137, { oom_killed: 'true' })], ['oom']],
+  ['a second exit', [exit(1), STARTED], [exit(1), STARTED, LATER_EXIT], ['exit']],
+  ['an exit that is known', [STARTED, exit(1)], [STARTED, exit(1), RESTARTING], []],
+  ['a clean exit, once it is restarted', [STARTED, exit(0)], [STARTED, exit(0), RESTARTING], ['exit']],
+  ['the end of a prestart task', [STARTED], [STARTED, exit(0)], []],
+  ['a requested restart', [STARTED], [STARTED, event('Restart Signaled'), exit(143), RESTARTING], []],
+  ['a stop whose request has left the list', [event('Killing'), exit(143), STARTED], [exit(143), STARTED], []],
+  ['a restart by a health check', [STARTED], [STARTED, UNWELL, exit(143), RESTARTING], ['check']],
+])('the crashes in a report on %s', (_, before, after, kinds) => {
+  const reportOf = (events: readonly TaskEvent[]) =>
+    ({ taskStates: { main: stateOf(events) } }) as unknown as CauseSource;
+  expect(newCrashes(reportOf(before), reportOf(after)).map(({ kind }) => kind)).toEqual(kinds);
 });

@@ -113,6 +113,33 @@ export function allocationCause(allocation: CauseSource, nowMs: number): Allocat
   return ofTask(staleFinding);
 }
 
+/**
+ * The causes of the crashes that a new report on an allocation shows. A task has crashed if it has ended without a
+ * request, or was restarted because its health check has failed.
+ */
+export function newCrashes(before: CauseSource, after: CauseSource): readonly AllocationCause[] {
+  return Object.entries(after.taskStates).flatMap(([task, { events }]) => {
+    const known = before.taskStates[task]?.events ?? [];
+    return events.flatMap((event, at) => {
+      const found = crashFinding(events, at);
+      if (found === undefined) return [];
+      const knownAt = known.findIndex(({ type, timeMs }) => type === event.type && timeMs === event.timeMs);
+      // An exit with the code 0 is a crash only by the event after it. Any other known event was judged already, when
+      // the list still had the request for it.
+      if (knownAt >= 0 && (knownAt < known.length - 1 || crashFinding(known, knownAt) !== undefined)) return [];
+      return { ...causeOf(found.kind === 'oom' ? ownFinding('oom', oomText(after, task)) : found), task };
+    });
+  });
+}
+
+function crashFinding(events: readonly TaskEvent[], at: number): Finding | undefined {
+  const event = events[at] as TaskEvent;
+  if (kindByText(event) === 'check') return eventFinding(event, undefined);
+  return event.type === 'Terminated' && !wasRequested(events.slice(0, at))
+    ? exitFinding(event, events[at + 1])
+    : undefined;
+}
+
 /** Whether `max_run_duration` has ended an allocation. Its client status is `complete` all the same. */
 export const hasTimedOut = ({ clientDescription, taskStates }: CauseSource): boolean =>
   clientDescription.includes(TIME_LIMIT) ||

@@ -26,4 +26,6 @@ export { prefersDifferentNodes, startsReplacementFirst } from './app-placement.j
 export { isIngress } from './ingress-job.js';
 export { isHalfRestored } from './half-restored.js';
 export { changedValues, revertedValues, splitStored, withStored } from './task-env.js';
-export { describeTraffic } from './traffic-text.js';
+export { CRASH_SERIES_MS, recentCrashes } from './crashes.js';
+export { HELPER_DIRECTORY, HELPER_VERSION, runsFaultyHelper, servesFiles } from './helper-faults.js';
+export { describeFailures, describeTraffic } from './traffic-text.js';

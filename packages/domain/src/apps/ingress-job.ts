@@ -3,6 +3,8 @@ export const INGRESS_JOB = { id: 'steppe-ingress', namespace: 'steppe-ingress' }
 
 /** In the directory of its task `controller`, which tells the node's agent there about the requests of apps. */
 export const REQUEST_LOG_SOCKET = 'local/request-log.sock';
+/** The socket beside it, on which the controller names the apps whose requests fail. */
+export const FAILING_APPS_SOCKET = 'local/failing-apps.sock';
 
 export const isIngress = (namespace: string, jobId: string): boolean =>
   namespace === INGRESS_JOB.namespace && jobId === INGRESS_JOB.id;

@@ -18,3 +18,11 @@ export function describeTraffic({ Requests, Seconds, Failures, MedianMs, P95Ms, 
     IsComplete ? '' : '; the ingress may have missed some',
   ].join('');
 }
+
+/** Says in one sentence how many requests of an app have failed. */
+export const describeFailures = ({
+  Failures,
+  Requests,
+  Seconds,
+}: Pick<Traffic, 'Failures' | 'Requests' | 'Seconds'>): string =>
+  `Its visitors get errors: ${Failures} of ${Requests} requests in the last ${Seconds} s have failed with a status from 500`;

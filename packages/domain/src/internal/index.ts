@@ -117,7 +117,7 @@ export { isInsideMount, MAX_TASK_MOUNTS, sandboxMountProblem } from '../job/refu
 export { MISSING_TEMPLATE_FUNCTIONS } from '../job/refusals/task-files.js';
 export { areDriverSettingsChecked } from '../job/driver-warnings.js';
 export type { DriverSchemas } from '../job/driver-warnings.js';
-export { allocationCause, hasTimedOut, RECOVERY_MS, TIME_LIMIT } from '../allocation/allocation-cause.js';
+export { allocationCause, newCrashes, hasTimedOut, RECOVERY_MS, TIME_LIMIT } from '../allocation/allocation-cause.js';
 export type { AllocationCause, CauseSource } from '../allocation/allocation-cause.js';
 export {
   CHECK_FAILING,
@@ -160,7 +160,7 @@ export { UPDATE_AFTER, updateOrder } from '../job/update-order.js';
 export { withImplicitConstraints } from '../job/canonical/implicit-constraints.js';
 export { writtenName } from '../job/file/schema-shapes.js';
 export { BACKUPS_NAMESPACE, isOwnNamespace, needsExactRule, NOTIFICATIONS_NAMESPACE } from '../apps/own-namespaces.js';
-export { INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
+export { FAILING_APPS_SOCKET, INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export {
   DEPLOYMENT_TEXTS,
@@ -207,6 +207,7 @@ export {
   PRIVATE_PORTS_ATTRIBUTE,
   PRIVATE_PORTS_EVENT,
   PRIVATE_PORTS_META,
+  portRolesOf,
   privateLabels,
   privatePortsProblem,
 } from '../job/private-ports.js';

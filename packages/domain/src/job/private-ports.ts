@@ -36,6 +36,34 @@ export function privateLabels(job: Job, group: TaskGroup, isServed: boolean): re
   });
 }
 
+/** What the ports of a group are for, by their labels, in the JSON of the API. */
+export interface PortRoles {
+  /** The job that has launched the group's job, or else that job itself. */
+  readonly OwnerID: string;
+  readonly Private: readonly string[];
+  /** The ports that services tell other nodes about. */
+  readonly Services: readonly string[];
+}
+
+/** @param isServed - whether the ingress serves the namespace of the job */
+export function portRolesOf(job: Job, groupName: string, isServed: boolean): PortRoles {
+  const group = job.taskGroups.find(({ name }) => name === groupName);
+  const services = group === undefined ? [] : servicesOfGroup(group);
+  const allocated = new Set(
+    [group, ...(group?.tasks ?? []).map(({ resources }) => resources)]
+      .flatMap((owner) => owner?.networks ?? [])
+      .flatMap(({ dynamicPorts, reservedPorts }) => [...dynamicPorts, ...reservedPorts].map(({ label }) => label)),
+  );
+  // The meta key can list any text.
+  const existing = (labels: readonly string[]): readonly string[] =>
+    [...new Set(labels)].filter((each) => allocated.has(each));
+  return {
+    OwnerID: job.parentId || job.id,
+    Private: existing(group === undefined ? [] : privateLabels(job, group, isServed)),
+    Services: existing(services.map(({ portLabel }) => portLabel)),
+  };
+}
+
 /** Why the private ports on a node with these attributes are open to everybody; `undefined` if they are not. */
 export function privatePortsProblem(attributes: Strings | null | undefined): string | undefined {
   const value = attributes?.[PRIVATE_PORTS_ATTRIBUTE] ?? 'its agent lacks the fingerprinter steppe.private_ports';

@@ -22,6 +22,7 @@ interface CatalogContents {
   readonly middlewares: readonly Definition[];
   readonly servers: readonly Server[];
   readonly stickyServiceIds: ReadonlySet<string>;
+  readonly routerPrefix: string;
 }
 
 /** The address of the instances that only carry tags. No router leads to them. */
@@ -32,12 +33,18 @@ const RETRY = `traefik.http.middlewares.retry.retry.attempts=${RETRY_ATTEMPTS}`;
 /** Traefik's time to read an instance grows with the square of the number of its names. */
 const NAMES_PER_ENTRY = 32;
 
-export function entriesOf({ routers, middlewares, servers, stickyServiceIds }: CatalogContents): readonly Entry[] {
+export function entriesOf({
+  routers,
+  middlewares,
+  servers,
+  stickyServiceIds,
+  routerPrefix,
+}: CatalogContents): readonly Entry[] {
   const checked = middlewares.filter(({ isUntrusted }) => isUntrusted).map(tagsOf);
   const unchecked = middlewares.filter(({ isUntrusted }) => !isUntrusted).map(tagsOf);
   return [
     entryOf([...READY, RETRY]),
-    ...inBatches(tagsOfRouters(routers)).map(entryOf),
+    ...inBatches(tagsOfRouters(routers, routerPrefix)).map(entryOf),
     ...[...inBatches(checked), ...unchecked].map((tags) => entryOf([...READY, ...tags])),
     ...servers.map((server) => entryOfServer(server, stickyServiceIds.has(server.definition.id))),
   ];

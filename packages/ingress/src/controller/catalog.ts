@@ -1,4 +1,4 @@
-// OrderPlan the route table into everything that Traefik routes by. This module is pure: the controller does the I/O.
+// Turns the route table into everything that Traefik routes by. This module is pure: the controller does the I/O.
 import { errorMessage } from '@steppe/values';
 import { groupBy } from '@steppe/values/internal';
 import { DefinitionGraph } from '../tags/definition-graph.js';
@@ -27,6 +27,8 @@ interface CatalogContext {
   readonly holders: readonly Holder[];
   readonly nowMs: number;
   readonly certificates: readonly { readonly names: readonly string[] }[];
+  /** The first letter of the names of routers. */
+  readonly routerPrefix?: string;
 }
 
 /** Receives a sentence about a tag that has no effect, and the namespace of that tag. */
@@ -76,6 +78,7 @@ export function catalogOf(
       routers: withHostGuards(routers, table, httpHosts),
       middlewares: [...usedIds].flatMap((id) => graph.get(id) ?? []).filter(({ kind }) => kind === 'middlewares'),
       servers: [...usedIds].flatMap((id) => servers.get(id) ?? []),
+      routerPrefix: context.routerPrefix ?? 'r',
       stickyServiceIds: new Set(sources.flatMap(({ app, appService }) => (app?.isSticky && appService?.id) || [])),
     }),
     hosts: [...new Set([...table.Apps.flatMap(({ Domains }) => Domains), ...[...hostsByNamespace.values()].flat()])],

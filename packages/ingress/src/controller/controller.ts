@@ -1,19 +1,23 @@
 import type { ApiClient } from '@steppe/api';
+import { FAILING_APPS_SOCKET } from '@steppe/domain/internal';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { Duty, lookUpHost, rateLimitedLogger, replaceFile, retry } from '@steppe/runtime/internal';
 import * as v from 'valibot';
 import { chooseCertificates, dueTimes, type Preference } from '../job/certificate-choice.js';
-import { authorityOf } from '../job/certificates.js';
+import { authorityOf, type Certificate } from '../job/certificates.js';
 import { CATALOG_SOCKET, ORDER_WAITS, PROXY_FILE, VOLUME_DIRECTORY } from '../job/layout.js';
 import { AcmeClient, type AcmeSettings } from './acme-client.js';
 import { CatalogServer } from './catalog-server.js';
 import { catalogOf, type Catalog } from './catalog.js';
 import { CertificateStore, UNUSED_FILE_MS, type CertificateUsage } from './certificate-store.js';
 import { ChallengeServer } from './challenge-server.js';
+import { readCounters, serveFailingApps } from './counter-exchange.js';
 import { HOLDERS, type Holder } from './host-holders.js';
 import { Issuer } from './issuer.js';
 import { readLocalRanges } from './local-ranges.js';
+import { OpenOrders } from './open-orders.js';
 import { proxyConfig, type KeyPair } from './proxy-config.js';
+import { READ_INTERVAL_MS, RequestCounters } from './request-counters.js';
 import type { RequestLog } from './request-log.js';
 import { keepPendingInService, policyIn, ROUTE_TABLE, type RouteTable } from './route-table.js';
 import { readState, writeState } from './state-file.js';
@@ -21,6 +25,7 @@ import { PROBE_INTERVAL_MS, StickyWatch } from './sticky-watch.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
+const OPEN_ORDERS_FILE = `${VOLUME_DIRECTORY}/open-orders.json`;
 const HOLDERS_FILE = `${VOLUME_DIRECTORY}/host-holders.json`;
 const RETRY = { baseMs: 250, maxMs: 2_000 };
 const MINUTE_MS = 60_000;
@@ -57,6 +62,7 @@ export class Controller {
   readonly #catalog = new CatalogServer();
   readonly #sticky = new StickyWatch();
   readonly #challenges: ChallengeServer;
+  readonly #counters: RequestCounters;
   readonly #issuer: Issuer;
   readonly #duties: Readonly<Record<'publish' | 'persist' | 'sync', Duty>>;
   readonly #loggers = new Map<string, Logger>();
@@ -65,6 +71,7 @@ export class Controller {
   readonly #pendingInputs = new Set<Input>(['routes', 'certificates']);
   #holders: readonly Holder[] = readState(HOLDERS_FILE, HOLDERS) ?? [];
   #isListening = false;
+  #routerPrefix: 'r' | 's' = 'r';
   #loggedProblems: ReadonlyMap<string, string> = new Map();
   #usage: CertificateUsage | undefined;
   /** The input from which the proxy's file was last written, and when. It is cleared when the certificates change. */
@@ -73,6 +80,7 @@ export class Controller {
   constructor(options: ControllerOptions, deps: ControllerDeps) {
     this.#options = options;
     this.#deps = deps;
+    this.#counters = new RequestCounters(deps.clock);
     const { server } = options.acme;
     this.#store = new CertificateStore({ directory: VOLUME_DIRECTORY, server }, deps.client, this.#preference);
     this.#challenges = new ChallengeServer(options.defaultCertificate, (host) =>
@@ -83,14 +91,14 @@ export class Controller {
       {
         ...deps,
         loggerOf: (namespace) => this.#loggerOf(namespace),
-        acme: new AcmeClient(options.acme, { ...deps, answers: this.#challenges.answers }),
+        acme: new AcmeClient(options.acme, {
+          ...deps,
+          answers: this.#challenges.answers,
+          orders: new OpenOrders(OPEN_ORDERS_FILE, deps),
+        }),
         lookUp: lookUpHost,
         prepare: () => this.#prepareOrders(),
-        onIssued: (certificate) => {
-          this.#store.add(certificate);
-          this.#proxyFile = undefined;
-          for (const duty of Object.values(this.#duties)) duty.wake();
-        },
+        onIssued: (certificate) => this.#accept(certificate),
       },
     );
     const duty = (task: string, intervalMs: number, round: () => Promise<void>): Duty =>
@@ -112,6 +120,12 @@ export class Controller {
     for (const duty of Object.values(this.#duties)) duty.start();
     const probing = { task: 'probe the instances of sticky apps', intervalMs: PROBE_INTERVAL_MS };
     new Duty({ ...probing, round: () => this.#probe() }, this.#deps).start();
+    const counting = { task: 'read the counters of the proxy', intervalMs: READ_INTERVAL_MS, retry: RETRY };
+    new Duty({ ...counting, round: () => this.#count() }, this.#deps).start();
+    // The routes do not depend on this socket, so a failure is only logged.
+    await serveFailingApps(this.#counters, `/${FAILING_APPS_SOCKET}`).catch((error: unknown) =>
+      this.#deps.logger.warn('failed to serve the counters', { error }),
+    );
     this.#watch(
       'watch the certificates',
       () => client.watch('/v1/vars', { prefix: 'certificates/' }),
@@ -149,6 +163,18 @@ export class Controller {
     new Duty({ task, round, retry: RETRY }, this.#deps).start();
   }
 
+  #accept(certificate: Certificate): void {
+    this.#store.add(certificate);
+    this.#proxyFile = undefined;
+    for (const duty of Object.values(this.#duties)) duty.wake();
+    try {
+      // The order is forgotten next, so a power cut must not take the certificate too.
+      this.#store.saveOwnState();
+    } catch (error) {
+      this.#deps.logger.warn('failed to save a new certificate', { error });
+    }
+  }
+
   #markLoaded(...inputs: readonly Input[]): void {
     for (const each of inputs) this.#pendingInputs.delete(each);
     this.#duties.publish.wake();
@@ -158,17 +184,35 @@ export class Controller {
     if (this.#table !== undefined && (await this.#sticky.probe(this.#table))) this.#duties.publish.wake();
   }
 
+  async #count(): Promise<void> {
+    const { clock } = this.#deps;
+    // The proxy starts after the controller, and needs a moment to learn the host of its metrics.
+    await retry({ clock, backoff: { baseMs: 100, maxMs: 250 }, maxAttempts: 80 }, () =>
+      readCounters(this.#counters, clock),
+    );
+    if (!this.#counters.areTooMany) return;
+    // The proxy reports the counters of a router that is gone once more, so no request is missed.
+    this.#routerPrefix = this.#routerPrefix === 'r' ? 's' : 'r';
+    this.#duties.publish.wake();
+  }
+
   async #publish(): Promise<void> {
     const table = this.#table;
     if (table === undefined || this.#pendingInputs.size > 0) return;
     const problems = new Map<string, string>();
-    const context = { holders: this.#holders, nowMs: this.#deps.clock.now(), certificates: this.#store.all };
+    const context = {
+      holders: this.#holders,
+      nowMs: this.#deps.clock.now(),
+      certificates: this.#store.all,
+      routerPrefix: this.#routerPrefix,
+    };
     const { entries, hosts, hostsByNamespace, holders } = catalogOf(
       this.#sticky.withoutRefusing(table),
       (problem, namespace) => problems.set(problem, namespace),
       context,
     );
     this.#holders = holders;
+    this.#counters.route(table.Apps);
     this.#deps.requests?.route(table.Apps);
     // The catalog is published before any file is written, so that a full disk does not freeze the routes.
     this.#catalog.publish(entries);

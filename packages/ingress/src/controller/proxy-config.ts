@@ -2,6 +2,7 @@ import { createCa, createCertificateRequest, createKey, issueCertificate } from 
 import { isIP } from 'node:net';
 import type { Certificate } from '../job/certificates.js';
 import { CHALLENGE_PATH } from '../job/layout.js';
+import { METRICS_HOST } from './counter-exchange.js';
 import type { RouteTable } from './route-table.js';
 
 const TEN_YEARS_MS = 3_650 * 86_400_000;
@@ -30,6 +31,7 @@ export function proxyConfig(
     http: {
       routers: {
         challenges: { rule: `PathPrefix(\`${CHALLENGE_PATH}\`)`, entryPoints: ['web'], service: 'issuer' },
+        metrics: { rule: `Host(\`${METRICS_HOST}\`)`, entryPoints: ['private'], service: 'prometheus@internal' },
       },
       services: {
         unavailable: { loadBalancer: { passHostHeader: true } },

@@ -37,7 +37,7 @@ export interface RankedRouter {
   readonly priority: bigint;
   readonly mode: RouterMode;
   readonly fields: Fields;
-  /** Identifies the app whose requests it serves, for the request log. */
+  /** Identifies the app whose requests it serves, for the request log and the counters. */
   readonly appId?: string | undefined;
 }
 
@@ -208,7 +208,7 @@ export const httpsMarkerOf = (hosts: readonly string[]): RankedRouter => ({
 });
 
 /** Writes the tags of each router, with priorities that express the order of bands, priorities and modes. */
-export function tagsOfRouters(routers: readonly RankedRouter[]): readonly (readonly string[])[] {
+export function tagsOfRouters(routers: readonly RankedRouter[], prefix: string): readonly (readonly string[])[] {
   const compare = (a: RankedRouter, b: RankedRouter): number =>
     a.band - b.band || Number(a.priority - b.priority) || MODE_RANKS[a.mode] - MODE_RANKS[b.mode];
   const sorted = routers.toSorted(compare);
@@ -216,12 +216,12 @@ export function tagsOfRouters(routers: readonly RankedRouter[]): readonly (reado
   return sorted.map((router, at) => {
     if (compare(sorted[at - 1] ?? router, router) !== 0) rank += 1;
     // No text of a tag gets into the name, so no job can have its requests logged as those of an app.
-    const name = router.appId === undefined ? `r${at}` : `r${at}-${router.appId}`;
+    const name = router.appId === undefined ? `${prefix}${at}` : `${prefix}${at}-${router.appId}`;
     return Object.entries({ entrypoints: 'websecure', priority: `${rank}`, ...router.fields }).map(
       ([field, value]) => `traefik.${router.protocol}.routers.${name}.${field}=${value}`,
     );
   });
 }
 
-/** The ID of the app to which a router in Traefik's access log belongs; empty if it belongs to none. */
+/** The ID of the app to which a router in Traefik's access log or metrics belongs; empty if it belongs to none. */
 export const appIdOfRouter = (name: string): string => /\d-([\da-f]{16})@nomad$/.exec(name)?.[1] ?? '';

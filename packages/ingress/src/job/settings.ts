@@ -55,6 +55,8 @@ const SETTINGS = v.object({
        * lacks, so every change replaces it.
        */
       isIssuer: v.optional(v.boolean()),
+      /** Whether it reads the counters of the proxy. That of 0.6.0 does not, and unread counters would pile up. */
+      countsRequests: v.optional(v.boolean()),
     }),
   ),
 });

@@ -12,6 +12,17 @@ export interface Alert extends FiringAlert {
   readonly holdMs: number;
   /** An event, such as a failed cron run, fires even if it is over before its hold time has passed. */
   readonly isEvent?: boolean;
+  /** A series, such as the crashes of a job, fires again for later occurrences, and never resolves. */
+  readonly series?: Series | undefined;
+}
+
+export interface Series {
+  /** The time of the last occurrence, which identifies it. */
+  readonly lastMs: number;
+  /** How long ago that was. */
+  readonly ageMs: number;
+  /** The ID of the alert that reports the same occurrences, if they are frequent enough to be a lasting problem. */
+  readonly coveredBy?: string | undefined;
 }
 
 /** The result of one poll. */
@@ -33,6 +44,8 @@ export interface TrackedAlert extends Pick<Alert, 'id' | 'check' | 'subject'> {
   readonly pending?: { readonly alert: Alert; readonly progress: number } | undefined;
   /** How long the polls have not found the alert. It is unset while they find it. */
   readonly absentMs?: number | undefined;
+  /** Of a series: the last occurrence that the receiver knows of. `resolutions` then counts the notifications. */
+  readonly toldMs?: number | undefined;
 }
 
 /** An upcoming change of an alert. It is due when `dueInMs` is no longer positive. */
@@ -49,9 +62,9 @@ export interface Schedule {
 
 export const namespaceOwner = (namespace: string): string => `namespace ${namespace}`;
 
-/** Whether an alert is pending or firing. */
-export const isActive = ({ notified, pending }: TrackedAlert): boolean =>
-  notified !== undefined || pending !== undefined;
+/** Whether an alert is pending or firing, or is a series that the polls still find. */
+export const isActive = ({ notified, pending, toldMs, absentMs }: TrackedAlert): boolean =>
+  notified !== undefined || pending !== undefined || (toldMs !== undefined && absentMs === undefined);
 
 /** A short hash. Stored states contain its results, so a change would repeat every firing alert. */
 export const digest = (...parts: readonly string[]): string =>

@@ -20,10 +20,10 @@ test('an alert that has not fired is dropped after a long absence, even while it
   expect([progressAfter(POLL_MS), progressAfter(HOLD_MS)]).toEqual([0.5, undefined]);
 });
 
-test('an event that is over keeps its pace, and expires if it cannot be delivered', () => {
+test('an event that is over keeps its pace, and stays pending until it is delivered', () => {
   const event = tracked({ pending: { alert: { ...ALERT, isEvent: true }, progress: 0 }, absentMs: 0 });
   expect(hold([event], NOTHING, HOLD_MS / 2).transitions).toMatchObject([{ type: 'fire', dueInMs: HOLD_MS / 2 }]);
-  expect(hold([event], NOTHING, 2 * HOLD_MS).transitions).toEqual([]);
+  expect(hold([event], NOTHING, HOUR_MS).transitions).toMatchObject([{ type: 'fire' }]);
 });
 
 test('an alert that is still present has no resolution', () => {
@@ -57,7 +57,7 @@ test('the first two resolutions of an alert are prompt, and later ones wait up t
     const firing = { ...alerts[0]!, notified: 'warning' as const };
     const { transitions } = damp({ alerts: [firing], transitions: [{ type: 'resolve', tracked: firing, dueInMs: 0 }] });
     delays.push(...transitions.map(({ dueInMs }) => dueInMs));
-    alerts = await deliver([firing], transitions, async () => true);
+    ({ alerts } = await deliver({ alerts: [firing] }, transitions, async () => true));
   }
   expect(delays).toEqual([HOLD_MS, HOLD_MS, HOUR_MS / 4, HOUR_MS, HOUR_MS, HOUR_MS]);
 });

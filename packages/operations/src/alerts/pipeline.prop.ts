@@ -54,7 +54,7 @@ class Run {
   }
 
   restart(): void {
-    this.state = { alerts: decodeState(encodeState(this.state.alerts)) ?? [] };
+    this.state = decodeState(encodeState(this.state)) ?? { alerts: [] };
   }
 }
 
@@ -67,9 +67,10 @@ test('whatever fails meanwhile, the receiver gets no repeated or false alert, an
     const present = new Map<string, Alert>();
     const mode = { isOutage: false, isDown: false };
     const poll = async (): Promise<void> => {
+      const wasUndelivered = run.state.isUndelivered === true;
       await run.poll(mode.isOutage ? [] : [...present.values()], 1, mode);
       for (const { began, ended } of run.notifications.splice(0)) {
-        assert.ok(began.length + ended.length > 0 && !mode.isOutage, `seed ${seed}`);
+        assert.ok(began.length + ended.length > 0 ? !mode.isOutage : wasUndelivered, `seed ${seed}`);
         for (const { subject, severity } of began) {
           assert.ok(
             present.has(subject) && ![severity, 'critical'].includes(notified.get(subject) ?? ''),
@@ -165,8 +166,77 @@ test.each(['"', '😀', 'a'])('the state of any number of teams fits in its stor
   const run = new Run();
   const all = Array.from({ length: 400 }, (_, n) => many(3, `${n}`, `${n}${letter.repeat(300)}`)).flat();
   const longest = all.map((each) => ({ ...each, check: 'security.state-secret' }));
+  const crashing = new Run();
+  const series = (lastMs: number): readonly Alert[] =>
+    longest.map((each) => ({ ...each, series: { lastMs, ageMs: 0 } }));
+  await crashing.poll(series(2e12), PROMISED);
+  await crashing.poll(series(2e12 + 1), PROMISED);
+  await crashing.poll([], 2);
+  expect(Buffer.byteLength(encodeState(crashing.state))).toBeLessThan(60 * 1_024);
   expect(await run.poll(longest, 2 * PROMISED)).toEqual([expect.stringContaining('more findings of the region')]);
-  expect(Buffer.byteLength(encodeState(run.state.alerts))).toBeLessThan(48 * 1_024);
+  expect(Buffer.byteLength(encodeState(run.state))).toBeLessThan(60 * 1_024);
   run.restart();
   expect(await run.poll(longest, 2 * PROMISED)).toEqual([]);
+});
+
+test('a watcher that restarts after every second poll still reports a fault, a failed run, and their ends', async () => {
+  const run = new Run();
+  const told = [...(await run.poll([fault('a'), fault('run', { isEvent: true })]))];
+  for (const alerts of [[fault('a')], []])
+    for (let n = 0; n < PROMISED; n += 1) {
+      run.restart();
+      told.push(...(await run.poll(alerts, 2)));
+    }
+  expect(told.join().split(',').toSorted()).toEqual(['-a', '-run', 'a', 'run']);
+});
+
+/** Polls a job that crashes at these minutes, with restarts of the watcher. Returns the minutes of the notifications. */
+async function toldOfCrashes(
+  minutes: readonly number[],
+  hours: number,
+  others: readonly Alert[] = [],
+): Promise<readonly number[]> {
+  const run = new Run();
+  const told: number[] = [];
+  for (let poll = 0; poll < hours * 60 * MINUTE; poll += 1) {
+    const last = minutes.findLast((minute) => minute * MINUTE <= poll);
+    const series = {
+      lastMs: (last ?? 0) * 60_000,
+      ageMs: poll * POLL_MS - (last ?? 0) * 60_000,
+      coveredBy: digest('loop'),
+    };
+    const found = last === undefined ? [] : [fault('crash', { check: 'jobs.crashes', isEvent: true, series })];
+    if ((await run.poll([...found, ...others])).join().includes('crash')) told.push(Math.round(poll / MINUTE));
+    if (poll % 50 === 49) run.restart();
+  }
+  return told;
+}
+
+test('a single crash is told once, without an end, and so is each rare one', async () => {
+  expect(await toldOfCrashes([0], 3)).toEqual([1]);
+  expect(await toldOfCrashes([0, 120, 600], 12)).toEqual([1, 121, 601]);
+});
+
+test('a crash every 16 minutes is told at once, and summarized after an hour, six hours, and then daily', async () => {
+  const minutes = Array.from({ length: 200 }, (_, n) => 16 * n);
+  expect(await toldOfCrashes(minutes, 32)).toEqual([1, 60, 408, 1_840]);
+});
+
+test('the last repeat of a crash is told although no other follows', async () => {
+  expect(await toldOfCrashes([0, 10], 3)).toEqual([1, 60]);
+});
+
+test('crashes are not told beside the alert about their loop', async () => {
+  expect(await toldOfCrashes([0, 1, 2, 70], 2, [fault('loop')])).toEqual([]);
+});
+
+test('the crashes of many jobs are one notification, and a later one beyond the quota is told too', async () => {
+  const run = new Run();
+  const crashed =
+    (lastMs: number) =>
+    (alert: Alert): Alert => ({ ...alert, series: { lastMs, ageMs: 0 } });
+  const first = many(50, 'rival').map(crashed(1));
+  expect((await run.poll(first, 2 * PROMISED)).map((each) => each.split(',').length)).toEqual([11]);
+  const later = many(1, 'rival', 'late').map(crashed(7_200_000));
+  expect(await run.poll([...first, ...later], 2 * PROMISED)).toEqual(['more findings of rival']);
 });

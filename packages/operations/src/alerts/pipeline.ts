@@ -1,12 +1,12 @@
-import type { Evaluation, TrackedAlert } from './alert.js';
+import type { AlertState } from './alert-state.js';
+import type { Evaluation } from './alert.js';
 import { damp } from './stages/damp.js';
 import { deliver, type Send } from './stages/deliver.js';
 import { group } from './stages/group.js';
 import { hold } from './stages/hold.js';
 import { POLL_MS } from './timings.js';
 
-export interface PipelineState {
-  readonly alerts: readonly TrackedAlert[];
+export interface PipelineState extends AlertState {
   /** The time of the last poll on a monotonic clock. It is unset before the first poll. */
   readonly polledAtMs?: number;
 }
@@ -27,5 +27,5 @@ export async function runPipeline(
   const held = hold(previous.alerts, evaluation, elapsedMs);
   const damped = damp(held);
   const batch = group(damped.transitions);
-  return { alerts: await deliver(damped.alerts, batch, send), polledAtMs: nowMs };
+  return { ...(await deliver({ ...previous, alerts: damped.alerts }, batch, send)), polledAtMs: nowMs };
 }

@@ -1,5 +1,4 @@
 import type { ApiClient, App } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
 import { askCertificate, certificateProblem, readIngress, type DomainFacts } from '@steppe/apps/internal';
 import { INGRESS_JOB, isIngress } from '@steppe/domain/internal';
 import { json } from 'node:stream/consumers';
@@ -8,11 +7,12 @@ import { expiryFindings } from '../diagnosis/checks/expiry-findings.js';
 import { readDiagnostics, type AgentTarget } from '../diagnosis/facts/agent-facts.js';
 import type { Deadline } from '../diagnosis/facts/deadline.js';
 import { valueOf, type Fact } from '../diagnosis/facts/fact.js';
-import { unhealthyIn, type HealthRow } from '../diagnosis/facts/job-health-rows.js';
-import { RegionReader } from '../diagnosis/facts/region-reader.js';
+import type { HealthRow } from '../diagnosis/facts/job-health-rows.js';
+import { PAGE_SIZES, RegionReader } from '../diagnosis/facts/region-reader.js';
+import type { TaskPort } from '../diagnosis/facts/task-ports.js';
 import { REGION } from '../diagnosis/subject.js';
 
-type ReadResult<Method extends 'agent' | 'apps' | 'jobs'> = Awaited<ReturnType<RegionReader[Method]>>;
+type ReadResult<Method extends 'agent' | 'apps'> = Awaited<ReturnType<RegionReader[Method]>>;
 type Certificate = DomainFacts['certificates'][string];
 
 /** The facts of the doctor, and those that only alerts need. */
@@ -60,8 +60,7 @@ const asHealthOfParent = (run: HealthRow): HealthRow => ({
 
 /** Reads the region for one poll. It caches the facts that are expensive to read and rarely change. */
 export class PollingReader extends RegionReader {
-  /** `jobs` and `apps` set these fields, whose data the doctor's facts do not include. */
-  jobHealth: PolledFacts['jobHealth'] = [];
+  /** `apps` sets this field, whose data the doctor's facts do not include. */
   appRecords: PolledFacts['appRecords'] = { value: [] };
   readonly #cache: PollCache;
   readonly #nowMs: number;
@@ -74,21 +73,18 @@ export class PollingReader extends RegionReader {
       for (const [key, { atMs }] of entries) if (nowMs - atMs > EVICTION_MS) entries.delete(key);
   }
 
-  override async jobs(): Promise<ReadResult<'jobs'>> {
-    const rows = await this.listHealth('failing,degraded,blocked,deploying,healthy');
+  override async jobHealth(): Promise<Fact<readonly HealthRow[]>> {
+    const rows = await super.jobHealth();
     if ('missing' in rows) return rows;
-    this.jobHealth = this.#withNewlyFailedRuns(rows.value);
-    const submitTime = this.jobHealth.find(({ Namespace, ID }) => isIngress(Namespace, ID))?.SubmitTime;
+    const submitTime = rows.value.find(({ Namespace, ID }) => isIngress(Namespace, ID))?.SubmitTime;
     if (submitTime !== (this.#cache.ingressSubmitTime ?? submitTime)) delete this.#cache.ingress;
     this.#cache.ingressSubmitTime = submitTime;
-    return { value: unhealthyIn(this.jobHealth) };
+    return { value: this.#withNewlyFailedRuns(rows.value) };
   }
 
   override async apps(): Promise<ReadResult<'apps'>> {
-    this.appRecords = await this.read(
-      'read-job',
-      async (options) =>
-        (await unlessMissing(this.client.get('/v1/steppe/apps', { namespace: '*', stale: true }, options))) ?? [],
+    this.appRecords = await this.listShares<App>('read-job', PAGE_SIZES.large, (page, options) =>
+      this.client.page('/v1/steppe/apps', { ...page, namespace: '*', brief: true }, options),
     );
     const cached = this.#cache.apps;
     const areHealthy =
@@ -130,6 +126,11 @@ export class PollingReader extends RegionReader {
     await this.#recheckCertificates(ingress.Address, names, changedMs);
     const certificates = Object.fromEntries(names.map((name) => [name, this.#certificateOf(name)]));
     return { ...this.#cache.ingress?.value, ...ingress, certificates };
+  }
+
+  /** The findings about the ports of tasks never become alerts. */
+  protected override async taskPorts(): Promise<Fact<readonly TaskPort[]>> {
+    return { value: [] };
   }
 
   /**

@@ -12,6 +12,8 @@ const TIERS = [
   { belowTotal: 200, perOwner: 120 },
   { belowTotal: 260, perOwner: 10 },
 ] as const;
+/** A series is tracked for days, so its owner has a smaller quota. */
+const MAX_SERIES = 10;
 /** The last slot is reserved for the overflow alert of the whole region. */
 const MAX_WITH_OVERFLOWS = MAX_TRACKED_ALERTS - 1;
 
@@ -29,7 +31,7 @@ export function applyQuotas(active: readonly TrackedAlert[], alerts: readonly Al
     if (!ids.has(alert.id)) {
       const owner = digest(alert.owner);
       const count = counts.get(owner) ?? 0;
-      if (count >= quotaAt(ids.size)) {
+      if (count >= Math.min(quotaAt(ids.size), alert.series ? MAX_SERIES : Infinity)) {
         excess.push(alert);
         continue;
       }
@@ -51,6 +53,7 @@ export function applyQuotas(active: readonly TrackedAlert[], alerts: readonly Al
 
 function overflowAlert(owner: string, alerts: readonly [Alert, ...Alert[]]): Alert {
   const [first] = alerts;
+  const latest = alerts.reduce((a, b) => ((b.series?.lastMs ?? 0) > (a.series?.lastMs ?? 0) ? b : a));
   return {
     id: digest('more', owner),
     owner,
@@ -58,7 +61,9 @@ function overflowAlert(owner: string, alerts: readonly [Alert, ...Alert[]]): Ale
     severity: alerts.some(({ severity }) => severity === 'critical') ? 'critical' : 'warning',
     holdMs: alerts.reduce((shortest, { holdMs }) => Math.min(shortest, holdMs), Infinity),
     subject: `more findings of ${owner}`,
-    cause: `There are too many to follow one by one. These are ${alerts.length}, such as ${first.subject}`,
+    cause: `There are too many to follow one by one. These are ${alerts.length}, such as ${latest.subject}`,
+    series:
+      alerts.every(({ series }) => series) && latest.series ? { ...latest.series, coveredBy: undefined } : undefined,
     remedy: '`steppe doctor -json` lists all.',
   };
 }

@@ -42,6 +42,7 @@ function createScene() {
       },
       send: ({ began, ended }) =>
         attempt('send', () => {
+          if (began.length + ended.length === 0) scene.sent.push('probe');
           scene.sent.push(...began.map(({ check }) => `+${check}`), ...ended.map(({ check }) => `-${check}`));
         }),
       ping: () => attempt('ping', () => void (scene.pings += 1)),
@@ -101,7 +102,7 @@ test('a state that cannot be read makes the watcher report the open problems aga
 test('a ping is sent once a minute, at once after a failed one, and never during an outage', async () => {
   const scene = createScene();
   const poll = scene.start();
-  await poll(6);
+  await poll(7);
   expect(scene.pings).toBe(2);
   scene.failing.add('ping');
   await poll(1);
@@ -111,4 +112,29 @@ test('a ping is sent once a minute, at once after a failed one, and never during
   scene.region.isOutage = true;
   await poll(6);
   expect(scene.pings).toBe(3);
+});
+
+test('no ping is sent from a failed delivery until the next success, even if its alert ends and the watcher restarts', async () => {
+  const scene = createScene();
+  scene.failing.add('send');
+  const poll = scene.start();
+  await poll(4);
+  scene.pings = 0;
+  await poll(3);
+  scene.region.alerts = [];
+  await poll(9);
+  const pollAgain = scene.start();
+  await pollAgain(9);
+  expect(scene.pings).toBe(0);
+  scene.failing.clear();
+  await pollAgain(2);
+  expect([scene.sent, scene.pings]).toEqual([['probe'], 1]);
+});
+
+test('no ping is sent by a watcher that cannot save its state, or never gets beyond its first poll', async () => {
+  const scene = createScene();
+  for (let start = 0; start < 6; start += 1) await scene.start()(1);
+  scene.failing.add('save');
+  await scene.start()(6);
+  expect(scene.pings).toBe(0);
 });

@@ -16,7 +16,7 @@ import { PollCache, PollingReader, type PolledFacts } from './polling-reader.js'
 import { evaluate, failedEvaluation, type RegionEvaluation } from './stages/evaluate.js';
 import { HOLD_MS, POLL_MS } from './timings.js';
 
-/** Stores the state of the alerts as a text of at most 48 KiB. A call that rejects is repeated at the next poll. */
+/** Stores the state of the alerts as a text of at most 60 KiB. A call that rejects is repeated at the next poll. */
 export interface StateStore {
   /** Resolves to `undefined` if nothing has been saved yet. */
   load(signal: AbortSignal): Promise<string | undefined>;
@@ -32,7 +32,7 @@ export interface WatchOptions {
    * Makes one attempt, which must end within seconds. If it rejects, a later poll sends the changes that still apply.
    */
   readonly send: (notification: Notification, signal: AbortSignal) => Promise<void>;
-  /** Makes one attempt. It is called once a minute, except during a monitoring outage. */
+  /** Makes one attempt. It is called once a minute, as long as an alert would reach the receiver. */
   readonly ping?: ((signal: AbortSignal) => Promise<void>) | undefined;
   readonly signal: AbortSignal;
   readonly clock: Clock;
@@ -93,12 +93,15 @@ export class Watcher {
     const nowMs = clock.monotonic();
     const evaluation = await this.#evaluate(nowMs).catch(failedEvaluation);
     if (signal.aborted) return;
+    // The first poll adds nothing to the time for which an alert has lasted, so a watcher that keeps restarting before
+    // its second one would never send a notification.
+    const isAdvancing = this.#state.polledAtMs !== undefined;
     this.#state = await runPipeline(this.#state, evaluation, {
       nowMs,
       send: (changes) => this.#attempt('send a notification', () => send({ region: this.#region, ...changes }, signal)),
     });
-    await this.#save();
-    if (!evaluation.isOutage) await this.#ping(nowMs);
+    const isSaved = await this.#save();
+    if (isAdvancing && isSaved && !evaluation.isOutage && this.#state.isUndelivered !== true) await this.#ping(nowMs);
   }
 
   async #evaluate(nowMs: number): Promise<RegionEvaluation> {
@@ -131,8 +134,8 @@ export class Watcher {
       collectRegionFacts(this.#connection, { allNodes: true, readerFor }, deadline),
     ]);
     this.#region ||= region.agents.flatMap(({ settings }) => valueOf(settings)?.region ?? [])[0] ?? '';
-    const { jobHealth = [], appRecords = { value: [] } } = reader ?? {};
-    return { nowMs: clock.now(), machine, region, jobHealth, appRecords };
+    const { appRecords = { value: [] } } = reader ?? {};
+    return { nowMs: clock.now(), machine, region, jobHealth: region.jobHealth ?? [], appRecords };
   }
 
   async #load(): Promise<void> {
@@ -147,19 +150,23 @@ export class Watcher {
     if (loaded === undefined) return warn('its state cannot be read, so it reports all open problems again');
     // If earlier attempts to load the state have failed, the alert about that outage may be firing already.
     const firing = this.#state.alerts.filter(({ notified }) => notified !== undefined);
-    const kept = loaded.filter(({ id, check }) => !this.#skipped.has(check) && firing.every((each) => each.id !== id));
-    this.#state = { alerts: [...firing, ...kept] };
+    const kept = loaded.alerts.filter(
+      ({ id, check }) => !this.#skipped.has(check) && firing.every((each) => each.id !== id),
+    );
+    this.#state = { alerts: [...firing, ...kept], isUndelivered: this.#state.isUndelivered ?? loaded.isUndelivered };
     this.#initialIds = new Set();
   }
 
-  async #save(): Promise<void> {
+  /** Resolves to whether the store has the current state. */
+  async #save(): Promise<boolean> {
     const { clock, store } = this.#options;
-    const text = encodeState(this.#state.alerts);
-    if (!this.#isLoaded || text === this.#savedText) return;
+    const text = encodeState(this.#state);
+    if (!this.#isLoaded || text === this.#savedText) return this.#isLoaded;
     // The write ignores the watcher's signal, because a notification that has just been sent must be recorded.
     const write = (): Promise<void> =>
       withDeadline({ clock, timeoutMs: SAVE_TIMEOUT_MS }, (limit) => store.save(text, limit));
     if (await this.#attempt('save its state', write)) this.#savedText = text;
+    return this.#savedText === text;
   }
 
   async #ping(nowMs: number): Promise<void> {

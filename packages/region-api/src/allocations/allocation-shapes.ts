@@ -1,5 +1,11 @@
 import { JOB_WIRE, type Allocation, type Job } from '@steppe/domain';
-import { ALLOCATION_WIRE, encodeAllocation, encodeTaskStates, redactAllocation } from '@steppe/domain/internal';
+import {
+  ALLOCATION_WIRE,
+  encodeAllocation,
+  encodeTaskStates,
+  portRolesOf,
+  redactAllocation,
+} from '@steppe/domain/internal';
 import { allocationProblem, jobOfAllocation } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';
 import { encodeProblem, NOT_IN_STUB } from './schemas.js';
@@ -53,6 +59,13 @@ export function encodeForFilter(reader: StateReader, allocation: Allocation, fie
     ...ALLOCATION_WIRE.encodeFields(redactAllocation(allocation), fields),
     Job: job === undefined ? null : JOB_WIRE.encode(job),
   };
+}
+
+/** Encodes an allocation without its job. @param served - the namespaces that the ingress serves */
+export function briefAllocation(reader: StateReader, allocation: Allocation, served: readonly string[]): object {
+  const job = jobOfAllocation(reader, allocation);
+  const roles = job && { PortRoles: portRolesOf(job, allocation.taskGroup, served.includes(job.namespace)) };
+  return Object.assign(encodeAllocation(allocation), roles, problemField(allocation));
 }
 
 /** Encodes an allocation for `GET /v1/allocation/:id`, with its job, which Nomad's command line requires. */

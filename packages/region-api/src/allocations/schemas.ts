@@ -152,7 +152,15 @@ const fullAllocation = (title: string, more: Readonly<Record<string, Shape>>) =>
   );
 
 /** `GET /v1/allocation/:id`. */
-export const ALLOCATION = fullAllocation('Allocation', { Job: written(JOB_WIRE), Problem: PROBLEM });
+export const ALLOCATION = fullAllocation('Allocation', {
+  Job: written(JOB_WIRE),
+  PortRoles: objectOf({
+    OwnerID: { ...TEXT, description: 'Only in a brief list of a node: the parent of the job, or else the job.' },
+    Private: listOf(TEXT),
+    Services: listOf(TEXT),
+  }),
+  Problem: PROBLEM,
+});
 
 /** The reply to a request to stop an allocation. */
 export const ALLOCATION_STOPPED = named('AllocStopResponse', objectOf({ EvalID: TEXT, Index: INTEGER }));

@@ -5,11 +5,13 @@ import { domainsOf, jobVersions, readContent, servingRelease } from '@steppe/reg
 import type { StateReader } from '@steppe/state';
 import { APPS, jobKey, uploadKey, UPLOADS, type AppRecord, type StoredRelease } from '@steppe/state/internal';
 
-/** @param options - a stub has only the newest release, without its `Spec` */
-export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false } = {}): object {
+const MAX_BRIEF_PROBLEM = 200;
+
+/** @param options - a stub has only the newest release, without its `Spec`. A brief one also lacks all long lists. */
+export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false, isBrief = false } = {}): object {
   const row = reader.get(APPS, jobKey(app));
   const job = app.releases.length === 0 ? undefined : readJob(reader, app);
-  const versions = jobVersions(reader, app);
+  const versions = isBrief ? [] : jobVersions(reader, app);
   const serving = servingRelease(app.releases);
   const hasUploads = ({ namespace, taskGroups }: Job): boolean =>
     uploadDigestsOf(taskGroups).every((digest) => reader.get(UPLOADS, uploadKey({ namespace, digest })) !== undefined);
@@ -38,11 +40,11 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
       .map(({ name, state, problem, release }) => ({
         Name: name,
         Paused: state === 'paused',
-        Problem: problem,
+        Problem: isBrief ? problem.slice(0, MAX_BRIEF_PROBLEM) : problem,
         Release: release < 0 ? null : release,
       })),
-    Domains: domainsOf(job),
-    InitialValues: app.initialValues,
+    Domains: isBrief ? [] : domainsOf(job),
+    InitialValues: isBrief ? {} : app.initialValues,
     KeepStopped: app.keepStopped,
     LeastRules: app.leastRules,
     ModifyIndex: row?.modifyIndex ?? 0,
@@ -51,8 +53,8 @@ export function encodeApp(reader: StateReader, app: AppRecord, { isStub = false 
     Releases: app.releases.slice(0, isStub ? 1 : undefined).map(encodeRelease),
     Serving: serving?.version ?? null,
     Stopped: job?.stop === true,
-    SucceededSteps: app.succeededSteps,
-    Volumes: app.volumes.map(({ id, name, nodeId, source }) => ({
+    SucceededSteps: isBrief ? [] : app.succeededSteps,
+    Volumes: (isBrief ? [] : app.volumes).map(({ id, name, nodeId, source }) => ({
       ID: id,
       Name: name,
       NodeID: nodeId,

@@ -1,6 +1,6 @@
 import { defineContract, inNamespace } from '@steppe/http';
-import { inRequestedNamespace, inSomeNamespace, withFilters } from '@steppe/http/internal';
-import { listOf, NAMESPACE, PREFIX } from '@steppe/http/schema';
+import { flagParameter, inRequestedNamespace, inSomeNamespace, withFilters } from '@steppe/http/internal';
+import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { COMMON } from '../jobs/common-contract.js';
 import { JOB_WRITTEN } from '../jobs/schemas.js';
@@ -13,6 +13,13 @@ import { RELEASE_BODY, UPDATE_BODY } from './requests.js';
 import { APP, INGRESS, ROUTES } from './schemas.js';
 
 const REGISTER = inNamespace('submit-job', 'register-job');
+const BRIEF = {
+  brief: {
+    ...FLAG,
+    description:
+      'Leaves empty what an app can make large: `Domains`, `InitialValues`, `SucceededSteps` and `Volumes`. `Revertible` is false.',
+  },
+};
 const JOB_WRITE = { ...COMMON, methods: ['PUT', 'POST'], describes: { query: NAMESPACE, reply: JOB_WRITTEN } } as const;
 
 /** The records of the apps that `steppe deploy` creates. Specific to Steppe. */
@@ -25,7 +32,8 @@ export const APPS_API = defineResource({
       path: '/v1/steppe/apps',
       methods: ['GET'],
       summary: 'List apps, each with its newest release.',
-      describes: { query: { ...NAMESPACE, ...PREFIX }, blocks: true, reply: listOf(APP) },
+      describes: { query: { ...NAMESPACE, ...BRIEF }, blocks: true, isPaged: true, reply: listOf(APP) },
+      parameters: (query) => ({ brief: flagParameter(query, 'brief') }),
       acl: inRequestedNamespace(READ_JOBS),
     }),
     read: defineContract({

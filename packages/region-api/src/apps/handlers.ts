@@ -3,16 +3,27 @@ import { empty, json } from '@steppe/http';
 import { namespaceOf } from '@steppe/http/internal';
 import { readIngressPolicy, requireApp, type Apps, type StateReads } from '@steppe/region/internal';
 import { JOB_VERSIONS, type StateStore, type WatchTarget } from '@steppe/state';
-import { APP_CONTENTS, APPS, jobKey, NODES, SERVICE_INSTANCES, SERVICES, VARIABLES } from '@steppe/state/internal';
+import {
+  APP_CONTENTS,
+  APPS,
+  jobKey,
+  listSteps,
+  NODES,
+  SERVICE_INSTANCES,
+  SERVICES,
+  VARIABLES,
+  type AppRecord,
+} from '@steppe/state/internal';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
 import { jobWritten } from '../jobs/job-shapes.js';
 import { jobRow } from '../jobs/job-targets.js';
 import type { HandlersOf } from '../resource.js';
 import { jsonList } from '../shared/list-reply.js';
-import { rowsWhere, shownAs } from '../shared/listing.js';
+import { shownAs } from '../shared/listing.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
+import { listQuery } from '../shared/read-options.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 import { encodeApp } from './app-shapes.js';
@@ -42,15 +53,12 @@ export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf
     const named = namespaceOf(request.query);
     const read = await readRows(reads, request, [inNamespace({ table: APPS }, named)]);
     const isVisible = await resolveVisibleNamespaces(request, READ_JOBS);
-    const rows = rowsWhere(
-      read.value.range(APPS, { prefix: named === '*' ? '' : `${named}/` }),
-      ({ namespace, id }) => isVisible(namespace) && id.startsWith(request.common.prefix),
-    );
-    return jsonList(
-      request,
-      read,
-      shownAs(rows, (app) => encodeApp(read.value, app, { isStub: true })),
-    );
+    const { prefix = '', ...list } = listQuery(request.common);
+    const view = (app: AppRecord): object =>
+      encodeApp(read.value, app, { isStub: true, isBrief: request.parameters.brief });
+    const where = ({ namespace, id }: AppRecord): boolean => isVisible(namespace) && id.startsWith(prefix);
+    const page = listSteps(read.value, APPS, { ...list, prefix: named === '*' ? '' : `${named}/` }, { where, view });
+    return jsonList(request, read, shownAs(page, view));
   },
 
   read: async (request) => {

@@ -55,10 +55,12 @@ export class IngressShapes {
       .flatMap((name) => this.#domains.get(name).domains);
     const serving = instances.find((each) => !each.isDeleted && isHealthyService(healthOf(reader, each)));
     const Enabled = Namespaces.length > 0 && readIngressPolicy(reader).requestLog === true;
+    const countsRequests = Namespaces.length > 0 && readIngressPolicy(reader).controller?.countsRequests === true;
     const names = Domains.map(({ Name }) => Name);
     const Uncertified = HasController ? findUncertified(reader, names) : undefined;
     return {
       Address: serving?.address ?? '',
+      Counters: { AllocID: (countsRequests && serving?.allocId) || '', Enabled: countsRequests },
       Domains,
       HasController,
       Namespaces,
@@ -108,11 +110,14 @@ const healthOf = (reader: StateReader, row: StoredService): string => serviceHea
 
 function encodeDomains(reader: StateReader, Namespace: string) {
   const owners = new DomainOwners(reader);
-  const domains = readClaims(reader, Namespace).flatMap(({ job, domains: names }) =>
-    Array.from(names, (Name) => ({ App: job.id, Name, Namespace, Taken: owners.isTaken(Name, job) })),
-  );
-  // In a namespace that is not served, any app of those that are can take a domain.
   const { namespaces } = owners.policy;
+  // No quota has limited the domains of a namespace that is not served.
+  const limit = namespaces.includes(Namespace) ? Infinity : readUsageLimit(reader, Namespace).domains;
+  const domains = readClaims(reader, Namespace)
+    .flatMap(({ job, domains: names }) => Array.from(names, (Name) => ({ job, Name })))
+    .slice(0, limit)
+    .map(({ job, Name }) => ({ App: job.id, Name, Namespace, Taken: owners.isTaken(Name, job) }));
+  // In a namespace that is not served, any app of those that are can take a domain.
   const rivals = namespaces.includes(Namespace) || domains.length === 0 ? owners.consulted : new Set(namespaces);
   return { domains, rivals, nodeIds: new Set<string>() };
 }

@@ -119,6 +119,13 @@ export const INGRESS = named(
       Namespaces: { ...listOf(TEXT), description: 'Those of the requested namespaces that it serves.' },
     },
     {
+      Counters: objectOf({
+        AllocID: {
+          ...TEXT,
+          description: 'The allocation that has the counters; empty unless they are on and it is healthy.',
+        },
+        Enabled: { ...FLAG, description: 'Whether it counts the failed requests of apps. That of 0.6.0 does not.' },
+      }),
       RequestLog: objectOf({
         AllocID: { ...TEXT, description: 'The allocation that has the log; empty unless it is on and healthy.' },
         Enabled: { ...FLAG, description: 'Whether it logs the requests of those namespaces.' },

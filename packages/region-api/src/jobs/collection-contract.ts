@@ -1,6 +1,6 @@
 import { apiError, defineContract } from '@steppe/http';
 import { flagParameter, inRequestedNamespace, inSomeNamespace, namespacePermission } from '@steppe/http/internal';
-import { FLAG, listOf, NAMESPACE, oneOf } from '@steppe/http/schema';
+import { FLAG, listOf, NAMESPACE, oneOf, TEXT } from '@steppe/http/schema';
 import { LIST_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 import { REGISTER_BODY } from './job-requests.js';
@@ -10,6 +10,19 @@ import { withVolumeChecks } from './volume-checks.js';
 export const REGISTER_JOB = namespacePermission('namespace of the job', 'submit-job', 'register-job');
 const REGISTER = withVolumeChecks(inSomeNamespace(REGISTER_JOB));
 
+const BRIEF = {
+  brief: {
+    ...FLAG,
+    description:
+      'Leaves out what a job can make large: `Datacenters`, the groups of `JobSummary`, and all of `Meta` except `meta_keys`.',
+  },
+  meta_keys: {
+    ...TEXT,
+    description:
+      'With `brief` and `meta`: the keys to list, separated by commas. A value above 16 Ki characters is left out.',
+  },
+};
+
 /** Lists, counts and registers jobs. */
 export const COLLECTION_ROUTES = {
   list: defineContract({
@@ -17,9 +30,13 @@ export const COLLECTION_ROUTES = {
     path: '/v1/jobs',
     methods: ['GET'],
     summary: 'List jobs.',
-    describes: { query: { ...NAMESPACE, meta: FLAG }, blocks: true, isPaged: true, reply: listOf(JOB_STUB) },
+    describes: { query: { ...NAMESPACE, meta: FLAG, ...BRIEF }, blocks: true, isPaged: true, reply: listOf(JOB_STUB) },
     acl: inRequestedNamespace(LIST_JOBS),
-    parameters: (query) => ({ meta: flagParameter(query, 'meta') }),
+    parameters: (query) => ({
+      meta: flagParameter(query, 'meta'),
+      brief: flagParameter(query, 'brief'),
+      metaKeys: query.get('meta_keys'),
+    }),
   }),
   count: defineContract({
     ...COMMON,

@@ -14,7 +14,7 @@ import { countHandler } from './count-handler.js';
 import type { HealthDeps } from './health-read.js';
 import { writeAsAuthor } from './job-author.js';
 import { REGISTER_BODY } from './job-requests.js';
-import { jobStub, jobWritten } from './job-shapes.js';
+import { briefJobStub, jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
 
 interface CollectionHandlersDeps extends HealthDeps {
@@ -43,8 +43,8 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
 
   return {
     list: (request) => {
-      const { meta } = request.parameters;
-      return listed.reply(request, [meta], ({ snapshot, index, isVisible }) => {
+      const { meta, brief, metaKeys } = request.parameters;
+      return listed.reply(request, [meta, brief, metaKeys], ({ snapshot, index, isVisible }) => {
         const { prefix, ...list } = listQuery(request.common);
         const named = namespaceOf(request.query);
         const page = listSteps(
@@ -58,7 +58,8 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
         );
         return shownAs(page, (row) => {
           const job = jobOfRow(snapshot, row);
-          return jobStub(snapshot, job, index, { withMeta: meta });
+          const options = { withMeta: meta };
+          return brief ? briefJobStub(job, index, { ...options, metaKeys }) : jobStub(snapshot, job, index, options);
         });
       });
     },

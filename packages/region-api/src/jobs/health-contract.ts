@@ -7,6 +7,19 @@ import { COMMON } from './common-contract.js';
 
 const STATUSES: readonly string[] = ['healthy', 'deploying', 'degraded', 'failing', 'blocked', 'complete', 'stopped'];
 
+const CRASH = named(
+  'Crash',
+  objectOf({
+    AllocID: TEXT,
+    Group: TEXT,
+    Kind: { ...TEXT, description: '`exit`, `oom`, or `check` for a restart after a failed health check.' },
+    Reason: { ...TEXT, description: 'One line. It may quote output, and so contain secrets.' },
+    Summary: { ...TEXT, description: '`Reason` without quoted output.' },
+    Task: TEXT,
+    Time: TIME,
+  }),
+);
+
 const JOB_HEALTH = named(
   'JobHealth',
   objectOf(
@@ -26,6 +39,11 @@ const JOB_HEALTH = named(
         Summary: { ...TEXT, description: '`Reason` without quoted output.' },
       }),
       ChildID: TEXT,
+      Crashes: objectOf({
+        Count: { ...INTEGER, description: 'The crashes of a service or system job since `Since`.' },
+        Recent: { ...listOf(CRASH), description: 'The last ten, the newest first. Lists have only the newest.' },
+        Since: { ...TIME, description: 'The last crash that has followed two days without one.' },
+      }),
       DeploymentID: TEXT,
       Desired: INTEGER,
       EvalID: TEXT,

@@ -49,7 +49,7 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
           return encodeHealth(
             jobOfRow(snapshot, row),
             mayRead(row.namespace) ? health : { status: health.status, reason: '' },
-            mayReadNodes,
+            { mayReadNodes, maxCrashes: 1 },
           );
         };
         const query = { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` };
@@ -67,7 +67,7 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
       const NextLaunch = job.periodic && launchMs !== undefined ? encodeLaunch(job.periodic, launchMs) : null;
       const mayReadNodes = READ_NODES.predicate(request, await request.permissions())();
       return json(
-        { ...encodeHealth(job, health, mayReadNodes), ...(NextLaunch !== null && { NextLaunch }) },
+        { ...encodeHealth(job, health, { mayReadNodes }), ...(NextLaunch !== null && { NextLaunch }) },
         readHeaders(found),
       );
     },
@@ -75,13 +75,25 @@ export function healthHandlers(deps: HealthDeps): RouteHandlers<typeof HEALTH_RO
 }
 
 /** With its keys in order and without absent ones, an item takes the fast path of the JSON encoder. */
-function encodeHealth(job: Job, health: JobHealth, mayReadNodes: boolean): object {
-  const { sinceMs = 0, volume, cause } = health;
+function encodeHealth(
+  job: Job,
+  health: JobHealth,
+  { mayReadNodes, maxCrashes }: { readonly mayReadNodes: boolean; readonly maxCrashes?: number },
+): object {
+  const { sinceMs = 0, volume, cause, crashes } = health;
   const suffix = volume !== undefined && mayReadNodes ? nodeSuffix(volume) : '';
   const fields = {
     AllocID: health.allocationId,
     Cause: cause && { Kind: cause.kind, Output: cause.output, Summary: cause.summary + suffix },
     ChildID: health.childId,
+    Crashes: crashes && {
+      Count: crashes.count,
+      Recent: crashes.recent.slice(0, maxCrashes).map(({ allocId, group, kind, reason, summary, task, atMs }) => ({
+        ...{ AllocID: allocId, Group: group, Kind: kind, Reason: reason, Summary: summary, Task: task },
+        Time: new Date(atMs).toJSON(),
+      })),
+      Since: new Date(crashes.sinceMs).toJSON(),
+    },
     DeploymentID: health.deploymentId,
     Desired: health.desired,
     EvalID: health.evaluationId,

@@ -60,12 +60,17 @@ interface ListedJob {
   readonly job: Job;
   readonly summary: object;
   readonly withMeta: boolean;
+  readonly hasFaultyHelper?: boolean;
 }
 
 /** A job in lists. */
 export const JOB_STUB = computed<ListedJob>('JobListStub')({
   CreateIndex: field(INTEGER, ({ job }) => job.createIndex),
   Datacenters: field(orNull(listOf(TEXT)), ({ job }) => job.datacenters),
+  HasFaultyHelper: optionalField(
+    { ...FLAG, description: 'Only with `brief`: whether it runs a faulty file server of an earlier `steppe deploy`.' },
+    ({ hasFaultyHelper }) => hasFaultyHelper,
+  ),
   ID: field(TEXT, ({ job }) => job.id),
   JobModifyIndex: field(INTEGER, ({ job }) => job.jobModifyIndex),
   JobSummary: field(JOB_SUMMARY, ({ summary }) => summary),

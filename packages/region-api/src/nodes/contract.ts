@@ -1,5 +1,5 @@
 import { apiError, defineContract, defineRoute, LEADER_OF_REGION } from '@steppe/http';
-import { NODE_READ, NODE_WRITE, ONLY_LEADER_OF_REGION, withFilters } from '@steppe/http/internal';
+import { flagParameter, NODE_READ, NODE_WRITE, ONLY_LEADER_OF_REGION, withFilters } from '@steppe/http/internal';
 import { FLAG, listOf } from '@steppe/http/schema';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';
@@ -75,7 +75,15 @@ export const NODES_API = defineResource({
       path: '/v1/node/:id/allocations',
       methods: ['GET'],
       summary: 'List the allocations of a node in the namespaces that the caller may read.',
-      describes: { query: OPTIONAL_PAGES, blocks: true, reply: listOf(ALLOCATION) },
+      describes: {
+        query: {
+          ...OPTIONAL_PAGES,
+          brief: { ...FLAG, description: 'Replaces each `Job`, which can be large, with `PortRoles`.' },
+        },
+        blocks: true,
+        reply: listOf(ALLOCATION),
+      },
+      parameters: (query) => ({ brief: flagParameter(query, 'brief') }),
       acl: withFilters(NODE_READ, READ_ALLOCATION),
     }),
     countAllocations: defineContract({

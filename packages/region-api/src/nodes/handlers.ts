@@ -5,6 +5,7 @@ import { hasDiskPressure, isClientTerminal, isUnheard } from '@steppe/domain/int
 import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { NodeAvailability, NodeChange } from '@steppe/region';
 import {
+  readServedNamespaces,
   regionError,
   type IntroductionTokens,
   type NodeEvictions,
@@ -14,7 +15,7 @@ import {
 } from '@steppe/region/internal';
 import { eachInSteps, type Steps } from '@steppe/runtime/internal';
 import { ALLOCATIONS, NODES } from '@steppe/state/internal';
-import { fullAllocation } from '../allocations/allocation-shapes.js';
+import { briefAllocation, fullAllocation } from '../allocations/allocation-shapes.js';
 import { includedJobs } from '../allocations/allocation-targets.js';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import type { HandlersOf } from '../resource.js';
@@ -87,7 +88,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     return nodeChanged(await this.#deps.availability.setDrain(idOf(request), drain));
   }
 
-  async listAllocations(request: ApiRequest): Promise<Reply> {
+  async listAllocations(request: ApiRequest<{ readonly brief: boolean }>): Promise<Reply> {
     const id = idOf(request).toLowerCase();
     const read = await readRows(this.#deps.reads, request, (snapshot) => [
       { table: ALLOCATIONS, where: { index: 'node', value: id } },
@@ -96,9 +97,12 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     const mayRead = READ_ALLOCATION.predicate(request, await request.permissions());
     const allocations = [...read.value.find(ALLOCATIONS, 'node', id)].filter(({ namespace }) => mayRead(namespace));
     const namespaces = new Set(allocations.map(({ namespace }) => namespace));
-    return this.#allocations.reply(request, { read, parameters: [id, isPaged(request), ...namespaces] }, () =>
+    const { brief } = request.parameters;
+    const served = brief ? readServedNamespaces(read.value) : [];
+    const parameters = [id, isPaged(request), brief, served.join(), ...namespaces];
+    return this.#allocations.reply(request, { read, parameters }, () =>
       shownAs(optionalPage(request, oldestFirst(allocations), isClientTerminal), (each) =>
-        fullAllocation(read.value, each, this.#jobs.encode),
+        brief ? briefAllocation(read.value, each, served) : fullAllocation(read.value, each, this.#jobs.encode),
       ),
     );
   }

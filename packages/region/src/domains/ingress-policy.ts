@@ -22,6 +22,7 @@ const POLICY = v.object({
   /** The quotas and the trust that the operator has set for single namespaces. */
   terms: v.optional(POLICY_OVERRIDES, []),
   requestLog: v.optional(v.boolean()),
+  controller: v.optional(v.object({ countsRequests: v.optional(v.boolean()) })),
 });
 export type IngressPolicy = v.InferOutput<typeof POLICY>;
 

@@ -4,6 +4,7 @@ import { isDisplaced } from '@steppe/scheduler/internal';
 import { EVALUATIONS, JOB_VERSIONS, JOBS, type JobRow, type StateReader, type StateTransaction } from '@steppe/state';
 import {
   ALLOCATIONS,
+  CRASHES,
   DEPLOYMENTS,
   IMPORT_RECORDS,
   importKey,
@@ -153,6 +154,7 @@ export function deleteJob(tx: StateTransaction, key: JobKey): void {
   if (job !== undefined) countChild(tx, job, { before: job.status, after: 'dead' });
   deleteAllocations(tx, [...allocationsOfJob(tx, key)]);
   tx.delete(JOBS, jobKey(key));
+  tx.delete(CRASHES, jobKey(key));
   tx.delete(IMPORT_RECORDS, importKey({ kind: 'jobs', key: jobKey(key) }));
   deleteDerivedRows(tx, key);
   for (const { id } of deploymentsOfJob(tx, key)) tx.delete(DEPLOYMENTS, id);

@@ -13,6 +13,7 @@ import {
 import { ALLOCATIONS, jobKey } from '@steppe/state/internal';
 import { isSteppeError } from '@steppe/values';
 import { recordStep } from '../apps/app-rows.js';
+import { recordCrashes } from '../jobs/record-crashes.js';
 import { deleteServices } from '../services/service-writes.js';
 import { batchSizeOf, writeInBatches } from './write-in-batches.js';
 import { waitingEvaluations } from './job-activity.js';
@@ -57,6 +58,7 @@ export function putDesiredAllocations(
 export function putReportedAllocations(tx: StateTransaction, allocations: readonly Allocation[]): void {
   const decisive = allocations.filter((each) => affectsJobStatus(tx, each));
   for (const allocation of allocations) {
+    recordCrashes(tx, allocation);
     tx.put(ALLOCATIONS, allocation);
     recordStep(tx, allocation);
     if (isClientTerminal(allocation)) deleteServices(tx, allocation.id);

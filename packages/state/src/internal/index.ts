@@ -65,6 +65,7 @@ export {
   type StoredCronTask,
   type StoredRelease,
 } from '../tables/apps.js';
+export { CRASHES, type CrashRecord } from '../tables/crashes.js';
 export { EtcdMembership } from '../engine/etcd/etcd-membership.js';
 export type { EtcdMember, EtcdMemberStatus } from '../engine/etcd/etcd-membership.js';
 export { storagePeerNeeded } from '../leadership/storage-peers.js';

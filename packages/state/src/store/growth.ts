@@ -26,6 +26,7 @@ const BOOKKEEPING: ReadonlySet<string> = new Set([
   'scaling_events',
   'scheduler_configuration',
   'signing_keys',
+  'steppe.crashes',
   'steppe.machines',
 ]);
 /** Tables that keep accepted jobs running, and let operators in. They get new rows until the shortage is severe. */

@@ -5,6 +5,7 @@ import { ALLOCATIONS } from './allocations.js';
 import { APP_CONTENTS, APPS, DOMAIN_OWNERS } from './apps.js';
 import { AUTH_METHODS, BINDING_RULES } from './auth-methods.js';
 import { AUTOPILOT_CONFIGURATION } from './autopilot.js';
+import { CRASHES } from './crashes.js';
 import { CSI_ATTACHERS, CSI_ATTACHMENTS, CSI_VOLUMES } from './csi.js';
 import { DEPLOYMENTS } from './deployments.js';
 import { EVALUATIONS } from './evaluations.js';
@@ -72,4 +73,5 @@ export const BUILT_IN_TABLES: readonly Table[] = [
   APP_CONTENTS,
   DOMAIN_OWNERS,
   MACHINES,
+  CRASHES,
 ];

@@ -52,6 +52,7 @@ export const LARGEST_WRITES: Readonly<Record<string, readonly [key: number, valu
   'steppe.apps': [JOB, 6 * MIB],
   'steppe.app_contents': [JOB, 4 * MIB + 256 * KIB],
   'steppe.domain_owners': [253, 4 * KIB],
+  'steppe.crashes': [JOB, 96 * KIB],
   'steppe.machines': [UUID, 16 * KIB],
   'steppe.csi_attachers': [TEXT, 2 * TEXT],
   'steppe.csi_volumes': [2 * NAME + 1, MIB],

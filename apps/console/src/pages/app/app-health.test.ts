@@ -38,8 +38,18 @@ test.each<[string, string, object | undefined]>([
   const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [], Domains: ['a.test'] };
   const ingress = changes && { Address: '192.0.2.1', Namespaces: ['default'], Domains: [OWN], ...changes };
   const find = () => ({ Status: 'healthy' }) as JobHealth;
-  expect(appHealth(app as unknown as App, find, ingress as IngressStatus | undefined)).toMatchObject({
+  expect(appHealth(app as unknown as App, find, ingress as IngressStatus | undefined, [])).toMatchObject({
     status,
     reason: expect.stringContaining(reason),
   });
+});
+
+test.each([
+  ['degraded', [{ Namespace: 'default', App: 'shop', Requests: 40, Failures: 39, Seconds: 60 }]],
+  ['unknown', undefined],
+])('an app is %s if the failing apps are %j', (status, failing) => {
+  const app = { Name: 'shop', Namespace: 'default', Releases: [RELEASE], CronTasks: [], Domains: ['a.test'] };
+  const ingress = { Address: '192.0.2.1', Namespaces: ['default'], Domains: [OWN] } as unknown as IngressStatus;
+  const find = () => ({ Status: 'healthy' }) as JobHealth;
+  expect(appHealth(app as unknown as App, find, ingress, failing).status).toBe(status);
 });

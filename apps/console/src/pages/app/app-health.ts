@@ -1,5 +1,5 @@
-import type { App, IngressStatus, JobHealth } from '@steppe/api';
-import { cronId, stepId } from '@steppe/api/internal';
+import type { App, FailingApp, IngressStatus, JobHealth } from '@steppe/api';
+import { cronId, describeFailures, stepId } from '@steppe/api/internal';
 import { TROUBLED } from '../overview/job-problems.js';
 
 export interface AppHealth {
@@ -28,8 +28,16 @@ function troubleOf(health: JobHealth | undefined, lead = ''): readonly JobHealth
   return [{ ...health, Reason: lead + inAppTerms(health.Reason) }];
 }
 
-/** Combines the health of an app's jobs. One-off commands say nothing about the app. */
-export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): AppHealth {
+/**
+ * Combines the health of an app's jobs. One-off commands say nothing about the app.
+ * @param failing - the apps whose visitors get errors, if that is known
+ */
+export function appHealth(
+  app: App,
+  find: FindHealth,
+  ingress?: IngressStatus,
+  failing?: readonly FailingApp[],
+): AppHealth {
   const { Name, Namespace, Stopped, Releases, CronTasks } = app;
   const [newest] = Releases;
   const service = find(Namespace, Name);
@@ -41,6 +49,7 @@ export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): 
       : [{ ID: Name, Namespace, ParentID: '', Type: 'service', Status: 'degraded', Reason: lead + Reason }];
   const tasks = CronTasks.map((task) => ({ ...task, health: find(Namespace, cronId(Name, task.Name)) }));
   const ofService = troubleOf(service);
+  const errors = failing?.find((each) => each.Namespace === Namespace && each.App === Name);
   const causes = [
     ...ofService,
     // The job forgets a failed deployment once that is collected.
@@ -51,6 +60,7 @@ export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): 
       return [...troubleOf(health, lead), ...recorded(lead, Problem)];
     }),
     ...(Stopped || ingress === undefined ? [] : recorded('', domainProblem(app, ingress))),
+    ...(Stopped || errors === undefined ? [] : recorded('', describeFailures(errors))),
   ];
   const verdict = (status: string, reason = ''): AppHealth => ({ status, reason: causes[0]?.Reason ?? reason, causes });
   if (Stopped) return verdict('stopped');
@@ -62,6 +72,8 @@ export function appHealth(app: App, find: FindHealth, ingress?: IngressStatus): 
     return verdict('unknown', 'The health of one of its jobs is not known');
   if (service.Status === 'healthy' && app.Domains.length > 0 && ingress === undefined)
     return verdict('unknown', 'It is not known whether the ingress serves it');
+  if (service.Status === 'healthy' && app.Domains.length > 0 && failing === undefined)
+    return verdict('unknown', 'It is not known whether its requests fail');
   return verdict(service.Status);
 }
 

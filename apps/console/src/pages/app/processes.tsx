@@ -6,6 +6,7 @@ import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
+import { Crashes } from './crashes.js';
 import { releaseOfVersion } from './release-of.js';
 
 /** A failed allocation counts until it is replaced. */
@@ -62,6 +63,7 @@ export function Processes({ app }: { readonly app: App }) {
           )}
         </Shown>
       </Card>
+      <Crashes app={app} />
     </div>
   );
 }

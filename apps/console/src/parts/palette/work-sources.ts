@@ -34,7 +34,7 @@ export const jobs: Source = async ({ text, signal }) => {
   // The launches of a periodic job would crowd out all other jobs. Their IDs contain a slash.
   const scope = text.includes('/') ? '' : 'ParentID == "" and ';
   const found = await narrow(text, { names: ['ID', 'Name'] }, (filter) =>
-    client.page('/v1/jobs', { ...EVERYWHERE, ...PAGE, filter: `${scope}(${filter})` }, { signal }),
+    client.page('/v1/jobs', { ...EVERYWHERE, ...PAGE, brief: true, filter: `${scope}(${filter})` }, { signal }),
   );
   const healths = await fetchHealth(found, signal);
   return found.map((job): Item => {
@@ -67,7 +67,11 @@ const searchGroupsAndTasks: Source = async (query) => {
   }
   const { text, signal } = query;
   const filter = `any TaskGroups as g { ${contains('g.Name', text)} or (any g.Tasks as t { ${contains('t.Name', text)} }) }`;
-  const stubs = await client.get('/v1/jobs', { ...EVERYWHERE, per_page: MAX_JOBS_READ, filter }, { signal });
+  const stubs = await client.get(
+    '/v1/jobs',
+    { ...EVERYWHERE, per_page: MAX_JOBS_READ, brief: true, filter },
+    { signal },
+  );
   const read = await Promise.all(
     stubs.map(async ({ ID, Namespace }) => {
       const { TaskGroups } = await client.get('/v1/job/{id}', { id: ID, namespace: Namespace }, { signal });

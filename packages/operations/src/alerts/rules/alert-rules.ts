@@ -3,12 +3,13 @@ import type { App, NodeListStub } from '@steppe/api';
 import { decodeNodeNotices } from '@steppe/domain/internal';
 import { oneLine } from '@steppe/values/internal';
 import type { Checked, Finding } from '../../diagnosis/checks/check.js';
+import { CRASH_CHECK } from '../../diagnosis/checks/crash-check.js';
 import { valueOf } from '../../diagnosis/facts/fact.js';
 import type { RegionFacts } from '../../diagnosis/facts/region-facts.js';
 import type { HealthRow } from '../../diagnosis/facts/job-health-rows.js';
 import { filledRemedy, truncated } from '../../diagnosis/report.js';
 import type { Subject } from '../../diagnosis/subject.js';
-import { digest, namespaceOwner, type Alert } from '../alert.js';
+import { digest, namespaceOwner, type Alert, type Series } from '../alert.js';
 import type { PolledFacts } from '../polling-reader.js';
 import { HOLD_MS } from '../timings.js';
 import { RELEASE_PART } from './app-findings.js';
@@ -32,6 +33,10 @@ const HOLD_TIMES: Readonly<Record<string, number>> = {
   'extensions.data': UPGRADE_HOLD_MS,
   'servers.count': MAINTENANCE_HOLD_MS,
 };
+/** The ingress has seen the errors of an app last for some time already. */
+const ERRORS_HOLD_MS = HOLD_MS / 2;
+/** The kinds of causes with which the health of a job reports its crashes. */
+const CRASH_KINDS: ReadonlySet<string> = new Set(['exit', 'oom', 'check', 'restarts']);
 /** The kinds of these checks are separate problems. The kinds of other checks are phases of one problem. */
 const CHECKS_WITH_SEPARATE_KINDS: ReadonlySet<string> = new Set([
   'security.isolation',
@@ -57,24 +62,45 @@ export function alertRules({ region, jobHealth, appRecords, nowMs }: PolledFacts
       (family === NODE_FAMILY && plannedNodes.some(({ ID }) => ID === subject.id)) ||
       awaitsFirstCertificate(region, subject) ||
       (isDuringMaintenance && !isEvent && mayFollowFromMaintenance(finding, job));
+    const series = check === CRASH_CHECK.id ? seriesOf(subject, jobs.get(key), apps.get(key), nowMs) : undefined;
+    const usualHoldMs = check === 'jobs.requests' && subject.kind === 'app' ? ERRORS_HOLD_MS : HOLD_MS;
+    const owner = subject.namespace === undefined ? check : namespaceOwner(subject.namespace);
     return {
       id: digest(family, subject.label, partOf(finding, job, apps.get(key))),
-      owner: subject.namespace === undefined ? check : namespaceOwner(subject.namespace),
+      // Crashes have a quota of their own, so that past ones leave room for the present problems of their namespace.
+      owner: series ? `${owner}, about crashes` : owner,
       check,
       severity: severity === 'critical' ? severity : 'warning',
       subject: truncated(oneLine(subject.label)),
       cause: truncated(oneLine(cause)),
       remedy: filledRemedy(finding),
-      holdMs: HOLD_TIMES[check] ?? (isExpected ? MAINTENANCE_HOLD_MS : HOLD_MS),
-      isEvent,
+      holdMs: HOLD_TIMES[check] ?? (isExpected ? MAINTENANCE_HOLD_MS : usualHoldMs),
+      isEvent: isEvent || series !== undefined,
+      series,
     };
   };
 }
 
+function seriesOf(subject: Subject, job: HealthRow | undefined, app: App | undefined, nowMs: number): Series {
+  const lastMs = Date.parse(job?.Crashes?.Recent[0]?.Time ?? '');
+  // The alert about a failed deployment lasts until the next one, so it covers only the crashes up to its own time.
+  const isCovered =
+    job !== undefined &&
+    CRASH_KINDS.has(job.Cause?.Kind ?? '') &&
+    (job.Status === 'failing' || job.DeploymentID === '' || lastMs <= Date.parse(job.Since));
+  const coveredBy = isCovered
+    ? digest(JOB_FAMILY, subject.label, isOfRelease(job, app) ? RELEASE_PART : '')
+    : undefined;
+  return { lastMs, ageMs: Math.max(0, nowMs - lastMs), coveredBy };
+}
+
+const isOfRelease = (job: HealthRow | undefined, app: App | undefined): boolean =>
+  app !== undefined && job !== undefined && (job.DeploymentID !== '' || app.Releases[0]?.Outcome === 'failed');
+
 /** Distinguishes the alerts of one family about one subject. */
 function partOf({ check, part, kind = '' }: SafeFinding, job: HealthRow | undefined, app: App | undefined): string {
   if (part !== undefined) return part;
-  if (app && job && (job.DeploymentID !== '' || app.Releases[0]?.Outcome === 'failed')) return RELEASE_PART;
+  if (isOfRelease(job, app)) return RELEASE_PART;
   return CHECKS_WITH_SEPARATE_KINDS.has(check) ? kind : '';
 }
 

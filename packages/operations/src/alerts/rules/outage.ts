@@ -11,7 +11,13 @@ import { familyOf, OUTAGE_FAMILY } from './families.js';
 /** This hold time outlasts the reboot of a machine that runs the only server. */
 export const REBOOT_HOLD_MS: number = 3 * 60_000;
 /** The watcher is of no use if one of these checks lacks all of its data. */
-const ESSENTIAL_CHECKS: ReadonlySet<string> = new Set(['region.leader', 'nodes.down', 'jobs.failing']);
+const ESSENTIAL_CHECKS: ReadonlySet<string> = new Set([
+  'region.leader',
+  'nodes.down',
+  'jobs.failing',
+  'jobs.app-status',
+  'jobs.backups',
+]);
 const GAP_REMEDY = 'Run `steppe doctor` with the address and the token of the watcher, and remove the cause.';
 
 export const outageAlert = (cause: string, remedy: string, check = 'region.connection'): Alert => ({

@@ -23,10 +23,13 @@ export function unknownStateTest(facts: PolledFacts, reportedGaps: readonly Chec
     ...reportedGaps.map(({ check, subject }) => gapKey(check, subject?.label)),
     ...jobGaps(facts),
     ...ingressGaps(region),
+    ...(isCounted(region) ? [] : [gapKey('jobs.requests')]),
   ]);
   const silentAgents = new Set(silentAgentsIn(region).map(({ label }) => storedLabel(label)));
   const visibleOwners = new Set(jobHealth.map(({ Namespace }) => digest(namespaceOwner(Namespace))));
+  const oversized = new Set(Array.from(region.oversized ?? [], (name) => digest(namespaceOwner(name))));
   return ({ check, subject, owner }) =>
+    oversized.has(owner) ||
     gaps.has(gapKey(check)) ||
     gaps.has(gapKey(check, subject)) ||
     // The alert about a lost node needs no answer from that node, and must resolve if the node has left on purpose.
@@ -34,8 +37,11 @@ export function unknownStateTest(facts: PolledFacts, reportedGaps: readonly Chec
     (check.startsWith('jobs.') && 'missing' in region.seesAllJobs && !visibleOwners.has(owner));
 }
 
-function jobGaps({ jobHealth, appRecords }: PolledFacts): readonly string[] {
-  if ('missing' in appRecords) return [gapKey(JOB_FAMILY)];
+/** Whether the poll has learned which apps have failing requests. Without an ingress, none has. */
+const isCounted = ({ domains, failingApps }: RegionFacts): boolean =>
+  domains?.Namespaces.length === 0 || (domains?.Address !== '' && failingApps !== undefined && 'value' in failingApps);
+
+function jobGaps({ jobHealth }: PolledFacts): readonly string[] {
   return jobHealth
     .filter(isUndecided)
     .map(({ Namespace, ID }) => gapKey(JOB_FAMILY, namespacedSubject('job', Namespace, ID).label));

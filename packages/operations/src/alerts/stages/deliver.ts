@@ -1,5 +1,6 @@
 // The deliver stage sends a batch of changes, and applies them only if the receiver has accepted them.
 import { roundRobin } from '../../round-robin.js';
+import type { AlertState } from '../alert-state.js';
 import type { TrackedAlert, Transition } from '../alert.js';
 import { criticalFirst, type Notification } from '../notification.js';
 import { MAX_RESOLUTIONS } from './damp.js';
@@ -8,21 +9,24 @@ import { MAX_RESOLUTIONS } from './damp.js';
 export type Send = (changes: Pick<Notification, 'began' | 'ended'>) => Promise<boolean>;
 
 /**
- * Returns the updated alerts. After a failure they are unchanged, so the next poll retries the changes that still
- * apply.
+ * Returns the updated state. After a failure its alerts are unchanged, so the next poll retries the changes that still
+ * apply. If none does, it sends a notification without changes, because only a success shows that delivery works again.
  */
 export async function deliver(
-  alerts: readonly TrackedAlert[],
+  { alerts, isUndelivered }: AlertState,
   batch: readonly Transition[],
   send: Send,
-): Promise<readonly TrackedAlert[]> {
-  if (batch.length === 0 || !(await send(changesIn(batch)))) return alerts;
+): Promise<AlertState> {
+  if (batch.length === 0 && isUndelivered !== true) return { alerts };
+  if (!(await send(changesIn(batch)))) return { alerts, isUndelivered: true };
   const applied = new Map(batch.map((transition) => [transition.tracked.id, apply(transition)]));
-  return alerts.map((tracked) => applied.get(tracked.id) ?? tracked);
+  return { alerts: alerts.map((tracked) => applied.get(tracked.id) ?? tracked) };
 }
 
 function changesIn(batch: readonly Transition[]): Pick<Notification, 'began' | 'ended'> {
-  const firing = batch.filter((transition) => transition.type === 'fire').map(({ alert }) => alert);
+  const due = batch.filter((transition) => transition.type === 'fire').map(({ alert }) => alert);
+  // A series counts as told by the alert that covers it.
+  const firing = due.filter(({ series }) => !due.some(({ id }) => id === series?.coveredBy));
   const resolved = batch.filter(({ type }) => type === 'resolve').map(({ tracked }) => tracked);
   return {
     began: roundRobin(criticalFirst(firing), ({ owner }) => owner).map(
@@ -38,7 +42,8 @@ function changesIn(batch: readonly Transition[]): Pick<Notification, 'began' | '
 
 function apply(transition: Transition): TrackedAlert {
   const tracked = { ...transition.tracked, pending: undefined };
-  return transition.type === 'fire'
-    ? { ...tracked, check: transition.alert.check, notified: transition.alert.severity }
-    : { ...tracked, notified: undefined, resolutions: Math.min(tracked.resolutions + 1, MAX_RESOLUTIONS) };
+  const resolutions = Math.min(tracked.resolutions + 1, MAX_RESOLUTIONS);
+  if (transition.type === 'resolve') return { ...tracked, notified: undefined, resolutions };
+  const { check, severity, series } = transition.alert;
+  return series ? { ...tracked, toldMs: series.lastMs, resolutions } : { ...tracked, check, notified: severity };
 }

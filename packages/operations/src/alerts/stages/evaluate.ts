@@ -1,8 +1,8 @@
 // The evaluate stage runs the doctor's checks on the facts of one poll, and turns their findings into alerts.
 import { errorMessage } from '@steppe/values';
 import { groupBy } from '@steppe/values/internal';
-import type { Checked, Finding, Outcome } from '../../diagnosis/checks/check.js';
-import { valueOf } from '../../diagnosis/facts/fact.js';
+import { given, type Checked, type Finding, type Outcome } from '../../diagnosis/checks/check.js';
+import { CRASH_CHECK } from '../../diagnosis/checks/crash-check.js';
 import { runChecks } from '../../diagnosis/report.js';
 import type { Alert, Evaluation } from '../alert.js';
 import { isCritical } from '../notification.js';
@@ -45,8 +45,8 @@ export const failedEvaluation = (error: unknown): RegionEvaluation => ({
 function collectOutcomes(facts: PolledFacts, skipped: ReadonlySet<string>): readonly Checked<Outcome>[] {
   // The checks that detect an outage cannot be skipped, because an unnoticed outage would resolve all alerts.
   const results = runChecks(facts, new Set([...skipped].filter((check) => !detectsOutage(check))));
-  const apps = skipped.has('jobs.failing') ? [] : (valueOf(facts.appRecords) ?? []);
-  return [...results, { id: 'jobs.app-status', outcomes: apps.flatMap(appFindings) }].flatMap(({ id, outcomes }) =>
+  const ofApps = skipped.has('jobs.failing') ? [] : given(facts.appRecords, (apps) => apps.flatMap(appFindings));
+  return [...results, { id: 'jobs.app-status', outcomes: ofApps }].flatMap(({ id, outcomes }) =>
     outcomes.map((outcome) => ({ ...outcome, check: id })),
   );
 }
@@ -54,7 +54,8 @@ function collectOutcomes(facts: PolledFacts, skipped: ReadonlySet<string>): read
 function needsAlert({ check, severity, part }: Checked<Finding>): boolean {
   // The public health report of the agent at the address has no parts, and only repeats that agent's diagnostics.
   const isRepetition = check === 'agents.health' && part === '';
-  return severity !== 'info' && !TRANSIENT_CHECKS.has(check) && !detectsOutage(check) && !isRepetition;
+  const isNews = severity !== 'info' || check === CRASH_CHECK.id;
+  return isNews && !TRANSIENT_CHECKS.has(check) && !detectsOutage(check) && !isRepetition;
 }
 
 /** Keeps the most severe alert of each fingerprint. */

@@ -12,22 +12,25 @@ import {
 import { applyQuotas } from '../quotas.js';
 import { HOLD_MS } from '../timings.js';
 
-/** An event stays pending for this long after it is over, which covers its hold time and a few failed deliveries. */
-const EVENT_EXPIRY_MS = 2 * HOLD_MS;
-
 /** Updates the tracked alerts with the result of a poll, and computes when each of them fires or resolves. */
 export function hold(previous: readonly TrackedAlert[], evaluation: Evaluation, elapsedMs: number): Schedule {
   const admitted = applyQuotas(previous.filter(isActive), evaluation.alerts);
   const present = new Map(admitted.map((alert) => [alert.id, alert]));
   const knownIds = new Set(previous.map(({ id }) => id));
-  const isFrozen = (tracked: TrackedAlert): boolean => tracked.notified !== undefined && evaluation.isUnknown(tracked);
+  const notifiedIds = new Set(previous.filter(({ notified }) => notified !== undefined).map(({ id }) => id));
+  const isFrozen = (tracked: TrackedAlert): boolean =>
+    (tracked.notified ?? tracked.toldMs) !== undefined && evaluation.isUnknown(tracked);
+  const found = (tracked: TrackedAlert, alert: Alert): TrackedAlert => {
+    const isCovered = notifiedIds.has(alert.series?.coveredBy ?? '');
+    return whilePresent(isCovered ? { ...tracked, toldMs: alert.series?.lastMs } : tracked, alert, elapsedMs);
+  };
 
   const updated = previous.map((tracked) => {
     const alert = present.get(tracked.id);
-    if (alert !== undefined) return whilePresent(tracked, alert, elapsedMs);
+    if (alert !== undefined) return found(tracked, alert);
     return isFrozen(tracked) ? { ...tracked, pending: undefined } : whileAbsent(tracked, elapsedMs);
   });
-  const added = [...present.values()].filter(({ id }) => !knownIds.has(id)).map(startTracking);
+  const added = [...present.values()].filter(({ id }) => !knownIds.has(id)).map((each) => found(untracked(each), each));
   const alerts = [...updated, ...added];
   const transitions = alerts.flatMap((tracked) => [
     ...firing(tracked),
@@ -36,18 +39,19 @@ export function hold(previous: readonly TrackedAlert[], evaluation: Evaluation, 
   return { alerts, transitions };
 }
 
-const startTracking = (alert: Alert): TrackedAlert => ({
+const untracked = (alert: Alert): TrackedAlert => ({
   id: alert.id,
   check: alert.check,
   subject: storedSubject(alert.subject),
   owner: digest(alert.owner),
   resolutions: 0,
-  pending: { alert, progress: 0 },
 });
 
 function whilePresent(tracked: TrackedAlert, alert: Alert, elapsedMs: number): TrackedAlert {
-  const { notified, pending } = tracked;
-  const needsNotification = notified === undefined || (notified === 'warning' && alert.severity === 'critical');
+  const { notified, pending, toldMs } = tracked;
+  const needsNotification = alert.series
+    ? alert.series.lastMs !== toldMs
+    : notified === undefined || (notified === 'warning' && alert.severity === 'critical');
   // The progress is a fraction because the hold time can change between polls, as it does when maintenance ends.
   const progress = pending === undefined ? 0 : pending.progress + elapsedMs / alert.holdMs;
   return { ...tracked, absentMs: undefined, pending: needsNotification ? { alert, progress } : undefined };
@@ -56,7 +60,8 @@ function whilePresent(tracked: TrackedAlert, alert: Alert, elapsedMs: number): T
 function whileAbsent(tracked: TrackedAlert, elapsedMs: number): TrackedAlert {
   const { pending } = tracked;
   const absentMs = tracked.absentMs === undefined ? 0 : tracked.absentMs + elapsedMs;
-  if (pending?.alert.isEvent === true && absentMs < EVENT_EXPIRY_MS) {
+  // An event stays pending until it is delivered.
+  if (pending?.alert.isEvent === true) {
     const progress = pending.progress + elapsedMs / pending.alert.holdMs;
     return { ...tracked, absentMs, pending: { ...pending, progress } };
   }

@@ -20,6 +20,25 @@ test('a hanging etcd is no reason to recover the quorum', () => {
   ]);
 });
 
+const COUNTING = { Address: '192.0.2.1', Namespaces: ['shop'], Counters: { Enabled: true } };
+const failing = (Failures: number): object => ({
+  value: [{ Namespace: 'shop', App: 'a', Requests: 100, Failures, Seconds: 60 }],
+});
+
+test.each([
+  [COUNTING, { value: [] }, []],
+  [COUNTING, failing(49), [{ severity: 'warning', cause: expect.stringContaining('49 of 100') }]],
+  [COUNTING, failing(50), [{ severity: 'critical', subject: { label: 'app a in shop' } }]],
+  [COUNTING, { missing: 'no answer' }, [{ severity: 'warning', kind: 'unknown' }]],
+  [{ ...COUNTING, Counters: { Enabled: false } }, { value: [] }, [{ severity: 'warning', kind: 'uncounted' }]],
+])('the requests at the ingress %j with %j are judged', (domains, failingApps, outcomes) => {
+  expect(judge('jobs.requests', { domains, failingApps })).toMatchObject(outcomes);
+});
+
+test('a namespace that was not read whole is a finding', () => {
+  expect(judge('jobs.share', { oversized: new Set(['rival']) })).toMatchObject([{ subject: { namespace: 'rival' } }]);
+});
+
 test('enable_debug is a gap in the ACLs', () => {
   const agents = [true, false].map((hasDebug) => ({ settings: { value: { hasAcl: true, hasDebug } } }));
   expect(judge('security.acl', { agents })).toMatchObject([{ cause: expect.stringContaining('enable_debug') }]);

@@ -2,6 +2,7 @@ import { AGENT_CHECKS } from './agent-checks.js';
 import { APP_CHECK } from './app-check.js';
 import { BACKUP_CHECK } from './backup-check.js';
 import type { Check } from './check.js';
+import { CRASH_CHECK } from './crash-check.js';
 import { CSI_CHECKS } from './csi-checks.js';
 import { DOMAIN_CHECK } from './domain-check.js';
 import { EXPOSURE_CHECKS } from './exposure-checks.js';
@@ -11,6 +12,7 @@ import { JOB_CHECKS } from './job-checks.js';
 import { MACHINE_CHECKS } from './machine-checks.js';
 import { NODE_CHECKS } from './node-checks.js';
 import { REGION_CHECKS } from './region-checks.js';
+import { REQUEST_CHECK } from './request-check.js';
 import { SECURITY_CHECKS } from './security-checks.js';
 import { SERVER_CHECKS } from './server-checks.js';
 import { TRAEFIK_CHECK } from './traefik-check.js';
@@ -34,6 +36,8 @@ export const CHECKS: readonly Check[] = [
   ...CSI_CHECKS,
   VOLUME_CHECK,
   ...JOB_CHECKS,
+  CRASH_CHECK,
+  REQUEST_CHECK,
   APP_CHECK,
   BACKUP_CHECK,
   DOMAIN_CHECK,

@@ -1,7 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { BACKUPS_NAMESPACE } from '@steppe/domain/internal';
 import type { UnhealthyJob } from '../facts/job-health-rows.js';
-import { namespacedSubject, OTHER_NAMESPACES } from '../subject.js';
+import { namespacedSubject, namespaceSubject, OTHER_NAMESPACES } from '../subject.js';
 import { given, operand, type Check, type Finding, type Severity } from './check.js';
 
 const STATUS = '`steppe job status -namespace=NAMESPACE JOB`';
@@ -38,7 +38,21 @@ const statusCheck = (status: string, severity: Severity, remedy: (retry: string)
     ]),
 });
 
+const SHARE_CHECK: Check = {
+  id: 'jobs.share',
+  applies: ({ region }) => 'value' in region.jobs,
+  judge: ({ region }) =>
+    Array.from(region.oversized ?? [], (namespace) => ({
+      severity: 'warning',
+      subject: namespaceSubject(namespace),
+      cause:
+        'It has more jobs, apps or volumes than are checked in one namespace, so some of its problems may be missed',
+      remedy: 'Purge the jobs that are no longer needed, or spread them over several namespaces.',
+    })),
+};
+
 export const JOB_CHECKS: readonly Check[] = [
+  SHARE_CHECK,
   statusCheck(
     'failing',
     'critical',

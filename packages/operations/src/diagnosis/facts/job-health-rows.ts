@@ -21,6 +21,8 @@ export type AbsentVolume = v.InferOutput<typeof VOLUME>;
 
 const { text } = untrusted;
 const VOLUME = lenient.object({ ID: text, NodeID: text, NodeStatus: text });
+const CRASH = lenient.object({ Group: text, Task: text, Kind: text, Reason: text, Summary: text, Time: text });
+const CRASHES = lenient.object({ Count: untrusted.number, Since: text, Recent: untrusted.list(CRASH) });
 const JOB = lenient.object({
   Namespace: text,
   ID: text,
@@ -28,12 +30,14 @@ const JOB = lenient.object({
   Status: text,
   Reason: text,
   Cause: v.optional(lenient.object({ Kind: text, Summary: text })),
+  Crashes: v.optional(CRASHES),
   Task: text,
   Volume: v.optional(VOLUME),
   AllocID: text,
   ChildID: text,
   DeploymentID: text,
   Group: text,
+  Since: text,
   Periodic: lenient.flag,
   SubmitTime: untrusted.number,
 });

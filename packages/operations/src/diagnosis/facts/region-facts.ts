@@ -3,6 +3,7 @@ import type {
   ApiClient,
   CSIPlugin,
   CSIVolumeListStub,
+  FailingApp,
   NodeListStub,
   OperatorHealthReply,
 } from '@steppe/api';
@@ -15,7 +16,7 @@ import { agentAt, nodeSubject, serverSubject, type Subject } from '../subject.js
 import { readHealth, type AgentFacts, type AgentTarget, type CheckResult } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
 import { valueOf, type Fact, type Missing } from './fact.js';
-import type { UnhealthyJob } from './job-health-rows.js';
+import { unhealthyIn, type HealthRow, type UnhealthyJob } from './job-health-rows.js';
 import { RegionReader, type AppFacts, type LeaderAnswer } from './region-reader.js';
 
 export interface RegionFacts {
@@ -31,12 +32,17 @@ export interface RegionFacts {
   readonly voters?: readonly string[] | undefined;
   readonly nodes: Fact<readonly NodeListStub[]>;
   readonly jobs: Fact<readonly UnhealthyJob[]>;
+  /** The rows from which `jobs` follows, including those of healthy jobs. */
+  readonly jobHealth?: readonly HealthRow[] | undefined;
+  /** The namespaces that have more jobs, apps or volumes than were read. */
+  readonly oversized?: ReadonlySet<string>;
   /** This fact is missing if `jobs` may cover only some namespaces. */
   readonly seesAllJobs: Fact<unknown>;
   /** The plugins that have fewer healthy instances than expected. */
   readonly csiPlugins: Fact<readonly CSIPlugin[]>;
   readonly csiVolumes: Fact<readonly CSIVolumeListStub[]>;
   readonly domains?: DomainFacts | undefined;
+  readonly failingApps?: Fact<readonly FailingApp[]> | undefined;
   readonly apps?: Fact<readonly AppFacts[]>;
   readonly backups?: Fact<BackupRecords>;
   /** The alive servers, and the nodes that were asked; each agent once. */
@@ -88,6 +94,7 @@ export async function collectRegionFacts(
   const connected = reading.nodes.then((nodes) => connectedNodes(valueOf(nodes) ?? []));
   const sample = connected.then((nodes) => (allNodes ? nodes : nodes.slice(0, NODE_SAMPLE)));
   const domains = reader.domains();
+  const failingApps = domains.then((ingress) => ingress && reader.failingApps(ingress));
   const apps = reader.apps();
   const backups = reader.backups();
   const [voters, autopilot, jobs, seesAllJobs, csiPlugins, csiVolumes, first, servers, nodes] = await Promise.all([
@@ -95,7 +102,7 @@ export async function collectRegionFacts(
     reading.leader.then((leader) =>
       valueOf(leader)?.address === '' ? { missing: 'the region has no leader' } : reader.autopilot(),
     ),
-    reader.jobs(),
+    reader.jobHealth(),
     reader.probeAllJobs(),
     reader.degradedCsiPlugins(),
     reader.csiVolumes(),
@@ -117,11 +124,14 @@ export async function collectRegionFacts(
     nodes: await reading.nodes,
     autopilot,
     voters,
-    jobs,
+    jobs: 'missing' in jobs ? jobs : { value: unhealthyIn(jobs.value) },
+    jobHealth: valueOf(jobs),
+    oversized: reader.oversized,
     seesAllJobs,
     csiPlugins,
     csiVolumes,
     domains: await domains,
+    failingApps: await failingApps,
     apps: await apps,
     backups: await backups,
     agents: distinct([...servers, ...nodes, ...(isElsewhere(first, connection.region) ? [] : [first])]),

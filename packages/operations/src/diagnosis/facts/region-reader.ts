@@ -4,6 +4,8 @@ import {
   type ApiClient,
   type CSIPlugin,
   type CSIVolumeListStub,
+  type FailingApp,
+  type JobListStub,
   type NodeListStub,
   type OperatorHealthReply,
   type Page,
@@ -11,8 +13,14 @@ import {
   type RequestOptions,
 } from '@steppe/api';
 import { reportIn, unlessMissing } from '@steppe/api/internal';
-import { collectDomainFacts, hasFaultyHelper, type DomainFacts } from '@steppe/apps/internal';
-import { hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
+import {
+  BRIEF_RECORDS,
+  collectDomainFacts,
+  hasFaultyHelper,
+  listFailingApps,
+  type DomainFacts,
+} from '@steppe/apps/internal';
+import { APP_META, hasAppMark, isAppService, marksOf, namesBuildRules } from '@steppe/domain/apps/internal';
 import { decodeValue } from '@steppe/domain/decoding/internal';
 import { mapLimit, offsetOfReply, type ClockOffset } from '@steppe/runtime/internal';
 import { isObject } from '@steppe/values/internal';
@@ -28,9 +36,10 @@ import {
   type NodeAttributes,
 } from './agent-facts.js';
 import type { Deadline } from './deadline.js';
-import type { Fact } from './fact.js';
-import { HEALTH_ROWS, unhealthyIn, type HealthRow, type UnhealthyJob } from './job-health-rows.js';
-import { readTaskPorts } from './task-ports.js';
+import type { Fact, Missing } from './fact.js';
+import { HEALTH_ROWS, type HealthRow } from './job-health-rows.js';
+import { NamespaceShares } from './namespace-shares.js';
+import { readTaskPorts, type TaskPort } from './task-ports.js';
 
 export interface LeaderAnswer {
   /** The address is empty if the server that answered knows no leader. */
@@ -52,15 +61,27 @@ export const NO_TOKEN = 'ACLs are enabled and there is no token: set NOMAD_TOKEN
 const APP_CONCURRENCY = 8;
 /** The header `Date` has whole seconds, so the middle of its second is off by this much at most. */
 const HALF_SECOND_MS = 500;
-const PAGE_SIZE = 1_000;
+/** A page is in memory as a whole, so those of lists whose items can have tens of kilobytes are smaller. */
+export const PAGE_SIZES = { small: 500, large: 200 } as const;
+const TROUBLED = 'failing,degraded,blocked,deploying';
+/** Of the children of periodic and parameterized jobs, which can be many, only the failed ones matter. */
+const WITHOUT_GOOD_RUNS = 'ParentID == "" or Status == "failing"';
+const MARKED_JOBS = { meta: true, brief: true, meta_keys: `${APP_META.owner},${APP_META.rules}`, namespace: '*' };
 const PLUGIN_CONCURRENCY = 4;
 /** No region has this namespace, so only a rule for all namespaces gives access to it. */
 const ANY_NAMESPACE = 'steppe-doctor-any-namespace';
+
+type FetchPage<T> = (
+  page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },
+  options: RequestOptions,
+) => Promise<Page<readonly T[] | null>>;
 
 const LEADER = v.string('the response is not an address');
 
 /** Reads from a region. All reads but autopilot's are stale, so that they need no leader. */
 export class RegionReader {
+  /** The namespaces that have more jobs, apps or volumes than were read. */
+  readonly oversized: Set<string> = new Set();
   protected readonly client: ApiClient;
   protected readonly deadline: Deadline;
   #tokenProblem: Promise<string | undefined> | undefined;
@@ -104,15 +125,28 @@ export class RegionReader {
     });
   }
 
-  nodes(): Promise<Fact<readonly NodeListStub[]>> {
-    return this.#fetchPages('node:read', (page, options) =>
-      this.client.page('/v1/nodes', { ...page, resources: true }, options),
-    );
+  async nodes(): Promise<Fact<readonly NodeListStub[]>> {
+    const nodes: NodeListStub[] = [];
+    const failure = await this.#fetchPages('node:read', PAGE_SIZES.small, async (query, options) => {
+      const { value, nextToken } = await this.client.page('/v1/nodes', { ...query, resources: true }, options);
+      nodes.push(...value);
+      return nextToken;
+    });
+    return failure ?? { value: nodes };
   }
 
-  async jobs(): Promise<Fact<readonly UnhealthyJob[]>> {
-    const rows = await this.listHealth('failing,degraded,blocked,deploying');
-    return 'missing' in rows ? rows : { value: unhealthyIn(rows.value) };
+  /** Reads the health of the jobs that should run, and of the failed runs of other jobs. */
+  async jobHealth(): Promise<Fact<readonly HealthRow[]>> {
+    const all = await this.#listHealth(`${TROUBLED},healthy`);
+    if ('missing' in all || this.oversized.size === 0) return all;
+    // The healthy jobs of a namespace must not crowd out its others.
+    const troubled = await this.#listHealth(TROUBLED);
+    if ('missing' in troubled) return troubled;
+    return { value: [...troubled.value, ...all.value.filter(({ Status }) => Status === 'healthy')] };
+  }
+
+  failingApps(ingress: DomainFacts): Promise<Fact<readonly FailingApp[]>> {
+    return this.read('read-job', (options) => listFailingApps(this.client, ingress, { ...options, namespace: '*' }));
   }
 
   domains(): Promise<DomainFacts | undefined> {
@@ -121,8 +155,8 @@ export class RegionReader {
 
   /** Reads the apps that are not stopped. */
   async apps(): Promise<Fact<readonly AppFacts[]>> {
-    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
-      this.client.page('/v1/jobs', { ...page, namespace: '*', meta: true }, options),
+    const jobs = await this.listShares<JobListStub>('list-jobs', PAGE_SIZES.small, (page, options) =>
+      this.client.page('/v1/jobs', { ...page, ...MARKED_JOBS, filter: 'ParentID == ""' }, options),
     );
     if ('missing' in jobs) return jobs;
     // A job that was copied from an app has its helper too, whatever its type or ID.
@@ -130,6 +164,8 @@ export class RegionReader {
     const value = await mapLimit(apps, APP_CONCURRENCY, async (app): Promise<AppFacts> => {
       const key = { namespace: app.Namespace, id: app.ID };
       const isFaulty = await this.read('read-job', async (options) => {
+        // Only servers of Steppe 0.6.0 do not tell.
+        if (app.HasFaultyHelper !== undefined) return app.HasFaultyHelper;
         const job = await unlessMissing(this.client.get('/v1/job/{id}', { ...key, stale: true }, options));
         return job !== undefined && hasFaultyHelper(job);
       });
@@ -139,8 +175,8 @@ export class RegionReader {
   }
 
   async backups(): Promise<Fact<BackupRecords>> {
-    const jobs = await this.#fetchPages('list-jobs', (page, options) =>
-      this.client.page('/v1/jobs', { ...page, ...RECORDS_QUERY }, options),
+    const jobs = await this.listShares<JobListStub>('list-jobs', PAGE_SIZES.large, (page, options) =>
+      this.client.page('/v1/jobs', { ...page, ...RECORDS_QUERY, ...BRIEF_RECORDS }, options),
     );
     return 'missing' in jobs ? jobs : { value: recordsIn(jobs.value) };
   }
@@ -171,7 +207,7 @@ export class RegionReader {
   }
 
   csiVolumes(): Promise<Fact<readonly CSIVolumeListStub[]>> {
-    return this.#fetchPages('list-jobs', (page, options) =>
+    return this.listShares('list-jobs', PAGE_SIZES.large, (page, options) =>
       this.client.page('/v1/volumes?type=csi', { ...page, namespace: '*' }, options),
     );
   }
@@ -189,15 +225,19 @@ export class RegionReader {
         attributes: await this.#attributes(nodeId),
         isolation: await this.read('agent:read', (options) => readIsolation(this.client, target, options)),
         ...(publicAddresses.length > 0 && {
-          taskPorts: await this.read('node:read', (options) => readTaskPorts(this.client, nodeId, options)),
+          taskPorts: await this.taskPorts(nodeId),
         }),
       }),
     };
   }
 
-  protected listHealth(status: string): Promise<Fact<readonly HealthRow[]>> {
-    return this.#fetchPages('list-jobs and read-job', async (page, options) => {
-      const query = { ...page, namespace: '*', status };
+  protected taskPorts(nodeId: string): Promise<Fact<readonly TaskPort[]>> {
+    return this.read('node:read', (options) => readTaskPorts(this.client, nodeId, options));
+  }
+
+  #listHealth(status: string): Promise<Fact<readonly HealthRow[]>> {
+    return this.listShares('list-jobs and read-job', PAGE_SIZES.small, async (page, options) => {
+      const query = { ...page, namespace: '*', status, filter: WITHOUT_GOOD_RUNS };
       const { header, body } = await this.client.download('/v1/jobs/health', query, options);
       return { value: decodeValue(HEALTH_ROWS, await json(body)), nextToken: header('x-nomad-nexttoken') ?? '' };
     });
@@ -210,24 +250,35 @@ export class RegionReader {
     });
   }
 
-  async #fetchPages<T>(
+  /** Reads a list of all namespaces. Neither its size nor its time grows once a namespace has used up its share. */
+  protected async listShares<T extends { readonly Namespace: string }>(
     permission: string,
-    fetchPage: (
-      page: { readonly stale: boolean; readonly per_page: number; readonly next_token: string | undefined },
-      options: RequestOptions,
-    ) => Promise<Page<readonly T[] | null>>,
+    pageSize: number,
+    fetchPage: FetchPage<T>,
   ): Promise<Fact<readonly T[]>> {
-    const items: T[] = [];
+    const shares = new NamespaceShares<T>();
+    const failure = await this.#fetchPages(permission, pageSize, async (query, options) => {
+      const { value, nextToken } = await fetchPage(query, options);
+      return shares.add(value ?? [], nextToken ?? '');
+    });
+    for (const namespace of shares.exceeded) this.oversized.add(namespace);
+    return failure ?? { value: shares.items };
+  }
+
+  /** @param readPage - resolves to the token of the next page */
+  async #fetchPages(
+    permission: string,
+    pageSize: number,
+    readPage: (...args: Parameters<FetchPage<unknown>>) => Promise<string | undefined>,
+  ): Promise<Missing | undefined> {
     let next: string | undefined;
     do {
-      const query = { stale: true, per_page: PAGE_SIZE, next_token: next };
-      const fact = await this.read(permission, (options) => fetchPage(query, options));
+      const query = { stale: true, per_page: pageSize, next_token: next };
+      const fact = await this.read(permission, (options) => readPage(query, options));
       if ('missing' in fact) return fact;
-      const page = fact.value;
-      for (const item of page.value ?? []) items.push(item);
-      next = page.nextToken;
+      next = fact.value;
     } while (next !== undefined && next !== '');
-    return { value: items };
+    return undefined;
   }
 
   protected read<T>(permission: string, request: (options: RequestOptions) => Promise<T>): Promise<Fact<T>> {

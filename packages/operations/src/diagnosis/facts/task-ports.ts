@@ -1,6 +1,6 @@
 import type { Allocation, ApiClient, RequestOptions } from '@steppe/api';
 import { JOB_WIRE } from '@steppe/domain';
-import { isIngress, privateLabels, servicesOfGroup } from '@steppe/domain/internal';
+import { isIngress, portRolesOf } from '@steppe/domain/internal';
 
 /** A port of a running allocation. */
 export interface TaskPort {
@@ -19,7 +19,7 @@ export async function readTaskPorts(
   id: string,
   options: RequestOptions,
 ): Promise<readonly TaskPort[]> {
-  const allocations = await client.get('/v1/node/{id}/allocations', { id, stale: true }, options);
+  const allocations = await client.get('/v1/node/{id}/allocations', { id, stale: true, brief: true }, options);
   const { Namespaces } = await client.get('/v1/steppe/ingress', { stale: true, namespace: '*' }, options);
   return (allocations ?? [])
     .filter(({ ClientStatus }) => ClientStatus === 'running')
@@ -27,19 +27,17 @@ export async function readTaskPorts(
 }
 
 function portsOf(
-  { Namespace, JobID, Job, TaskGroup, AllocatedResources }: Allocation,
+  { Namespace, JobID, Job, PortRoles, TaskGroup, AllocatedResources }: Allocation,
   served: readonly string[],
 ): readonly TaskPort[] {
-  const job = JOB_WIRE.decode(Job ?? {}, 'Job');
-  const group = job.taskGroups.find(({ name }) => name === TaskGroup);
-  if (group === undefined) return [];
-  const labels = privateLabels(job, group, served.includes(Namespace));
+  // Only servers of Steppe 0.6.0 send the job instead.
+  const roles = PortRoles ?? portRolesOf(JOB_WIRE.decode(Job ?? {}, 'Job'), TaskGroup, served.includes(Namespace));
   return (AllocatedResources?.Shared?.Ports ?? []).map(({ Label = '', HostIP = '' }) => ({
-    job: `${Namespace}/${Job?.ParentID || JobID}`,
+    job: `${Namespace}/${roles.OwnerID}`,
     isOfIngress: isIngress(Namespace, JobID),
     label: Label,
     address: HostIP,
-    isPrivate: labels.includes(Label),
-    isService: servicesOfGroup(group).some(({ portLabel }) => portLabel === Label),
+    isPrivate: roles.Private.includes(Label),
+    isService: roles.Services.includes(Label),
   }));
 }

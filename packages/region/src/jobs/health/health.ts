@@ -1,4 +1,5 @@
 import type { AllocationCause } from '@steppe/domain/internal';
+import type { CrashRecord } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
 import type { VolumeLocation } from '../../volumes/volume-locations.js';
 
@@ -44,6 +45,8 @@ export interface JobHealth extends Explanation {
   readonly desired?: number | undefined;
   /** Unix milliseconds. */
   readonly sinceMs?: number | undefined;
+  /** Past crashes, which do not affect the status. */
+  readonly crashes?: CrashRecord | undefined;
 }
 
 const MAX_NAME = 64;

@@ -4,7 +4,7 @@ import { isAppPart } from '@steppe/domain/apps/internal';
 import { isAhead, type Steps } from '@steppe/runtime/internal';
 import { missingNodes } from '@steppe/scheduler/internal';
 import type { JobRow, StateReader } from '@steppe/state';
-import { NODES } from '@steppe/state/internal';
+import { CRASHES, jobKey, NODES } from '@steppe/state/internal';
 import { IMPORT_DESCRIPTIONS, importState } from '../../import/job-holds.js';
 import { childCounts, childrenOf } from '../../launches/job-children.js';
 import { pendingLaunchMs } from '../../launches/launch-times.js';
@@ -66,7 +66,8 @@ export function* readHealth(job: Job, reading: HealthReading): Steps<Assessment>
     ...(anyUnheard && { isUnheard: (nodeId: string) => isUnheard(reader.get(NODES, nodeId)) }),
     nowMs,
   });
-  return { ...own, health: withVolumeReason(own.health, job, reading) };
+  const crashes = reader.get(CRASHES, jobKey(job));
+  return { ...own, health: { ...withVolumeReason(own.health, job, reading), ...(crashes && { crashes }) } };
 }
 
 /** A refusal counts until the job is launched or changed. */
