@@ -103,6 +103,12 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
       await row(page, /^v2.*automatic revert to v0/).waitFor();
       await page.getByText(/1 (failed and )?was reverted/).waitFor();
       await page.getByText(/Error: broken/).waitFor();
+      await open(page, 'Processes');
+      await page
+        .getByRole('table', { name: 'Recent crashes' })
+        .getByText(/Exit Code: 1/)
+        .first()
+        .waitFor();
     }));
 
   test('reverts a stored value only after that is chosen', async () => {

@@ -343,6 +343,7 @@ export const ROUTE_ROWS: readonly Row[] = [
   })),
   { path: '/v1/steppe/client/log-changes/none', status: 404, type: TEXT, shows: 'Unknown allocation "none"' },
   { path: '/v1/steppe/client/ingress/none/requests/shop', status: 404, type: TEXT, shows: 'Unknown allocation' },
+  { path: '/v1/steppe/client/ingress/none/failing-apps', status: 404, type: TEXT, shows: 'Unknown allocation' },
   { path: '/v1/steppe/client/ingress/none/traffic/shop', status: 404, type: TEXT, shows: 'Unknown allocation' },
   { path: '/v1/steppe/node/none/allocation-counts', type: JSON_TYPE, shows: [] },
   { path: '/v1/node/none/allocations', type: JSON_TYPE, shows: [] },

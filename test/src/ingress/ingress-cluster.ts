@@ -23,6 +23,7 @@ const serverText = (version: string): string => `
     if (path === 'health' && request.headers['x-forwarded-proto'] !== 'https') return response.writeHead(301, { location: 'https://' + request.headers.host }).end();
     if (path === 'call') return fetch('http://' + value).then((reply) => reply.text()).catch((error) => String(error.cause)).then((text) => response.end(text));
     if (path === 'stream') return response.write('begin '), setTimeout(() => response.end('end'), value);
+    if (path === 'error') return response.writeHead(500).end();
     if (path === 'late') return setTimeout(() => response.end('late'), value);
     const body = { port: process.env.PORT, query: new URL(request.url, 'http://host').searchParams.get('q'), visitor: request.headers['x-forwarded-for'] }[path] ?? '${version}';
     request.resume().on('end', () => setTimeout(() => response.writeHead(path === 'health' ? status : 200).end(body), path === 'health' ? checkMs : 100));

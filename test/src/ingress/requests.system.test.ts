@@ -67,6 +67,27 @@ skipUnless(
   });
   afterAll(() => cluster.hosts.remove());
 
+  test('failing requests need no log, concern only their team, and end with their cause', async () => {
+    await eventually(async () => {
+      await cluster.run(`env curl -ks 'https://red.example.com/error/[1-20]'`);
+      expect(await statusOf('red')).toMatchObject({ Health: 'degraded', Problems: [{ Kind: 'requests' }] });
+    });
+    expect(await statusOf('blue')).toMatchObject({ Health: 'healthy' });
+    const { Counters } = JSON.parse(await cluster.steppe('operator api /v1/steppe/ingress?namespace=red'));
+    const listFor = (team: string, namespace: string): Promise<string> =>
+      cluster.run(
+        `env steppe operator api -token=${tokens.get(team)} '/v1/steppe/client/ingress/${Counters.AllocID}/failing-apps?namespace=${namespace}' 2>&1 || true`,
+      );
+    expect(await listFor('red', '*')).toContain('"Namespace":"red"');
+    expect([await listFor('blue', '*'), await listFor('blue', 'red')]).toEqual([
+      expect.stringMatching(/^\[]/),
+      expect.stringContaining('Permission denied'),
+    ]);
+    expect(await cluster.reader.on('client-1', 'env curl -s http://127.0.0.1:4680/metrics')).toContain('404');
+    await flood('red', 2_000);
+    await eventually(async () => expect(await statusOf('red')).toMatchObject({ Health: 'healthy' }));
+  });
+
   test('is off at first, says how to turn it on, and shows no figures', async () => {
     expect(await requestsOf('red')).toContain('steppe ingress enable -namespace=red -request-log');
     expect(await statusOf('red')).toMatchObject({ Traffic: null, TrafficProblem: '' });

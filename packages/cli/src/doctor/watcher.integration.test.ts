@@ -227,7 +227,7 @@ test('nothing that the watcher reads grows with the size of a job', async () => 
   const requests = watch.requests.filter(({ path }) => /^\/v1\/(?:jobs?|steppe)\b/.test(path));
   expect(requests.map(({ path }) => path)).toEqual(expect.arrayContaining(['/v1/jobs', '/v1/steppe/apps']));
   for (const { path, query } of requests) {
-    const reply = await fetch(`${shop.address}${path}?${new URLSearchParams(query)}`, {
+    const reply = await fetch(`${shop.address}${path}?${new URLSearchParams(query).toString()}`, {
       headers: { 'X-Nomad-Token': shop.server.token },
     });
     expect([path, (await reply.text()).length < 5_000]).toEqual([path, true]);

@@ -15,7 +15,7 @@ import {
 import { spawn, type ChildProcess } from 'node:child_process';
 import { generateKeyPairSync } from 'node:crypto';
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:https';
+import type { IncomingMessage, ServerResponse } from 'node:http';
 import { join } from 'node:path';
 import { parseCertificate } from '../job/certificates.js';
 import { AcmeClient } from './acme-client.js';
@@ -54,7 +54,6 @@ skipUnless(
   let [server, ca] = ['', ''];
   let pebble: ChildProcess;
 
-  let front: Server;
   let fault: Fault | undefined;
   /** The kinds of the requests that Pebble has accepted, such as `order-plz` for a new order. */
   let accepted: string[] = [];
@@ -79,7 +78,7 @@ skipUnless(
       response.end(answers.get(url.split('/').at(-1) ?? '')),
     );
     const [{ chain, key }, port] = [await createKeyPair('localhost', Date.now(), 3_600_000), await freePort()];
-    front = createServer({ cert: chain, key }, async (request, response) => {
+    const relay = async (request: IncomingMessage, response: ServerResponse): Promise<void> => {
       const { url: path = '', method, headers } = request;
       const body = await readBody(request, 2 ** 20);
       const pass = async (): Promise<Answer> => {
@@ -98,10 +97,11 @@ skipUnless(
       const answer = await (fault ? fault(path, pass) : pass()).catch(() => undefined);
       if (answer === undefined) response.destroy();
       else response.writeHead(answer.status).end(answer.body);
+    };
+    const front = await MockServer.start((request, response) => void relay(request, response), {
+      tls: { cert: chain, key },
     });
-    const frontPort = await freePort();
-    await once(front.listen(frontPort), 'listening');
-    [server, ca] = [`https://localhost:${frontPort}/dir`, chain];
+    [server, ca] = [`https://localhost:${front.port}/dir`, chain];
     const config = { listenAddress: `127.0.0.1:${port}`, httpPort: site.port, certificate: 'chain', privateKey: 'key' };
     const cwd = writeFiles(createTempDirectory(), { chain, key, config: JSON.stringify({ pebble: config }) });
     const env = { PEBBLE_VA_NOSLEEP: '1', PEBBLE_WFE_NONCEREJECT: '10' };
@@ -109,7 +109,6 @@ skipUnless(
     await eventually(() => connect().open(createKey()));
   });
   afterAll(async () => {
-    front.close().closeAllConnections();
     pebble.kill();
     await once(pebble, 'exit');
   });

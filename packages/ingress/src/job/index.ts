@@ -36,4 +36,4 @@ export {
   SHARED_STORAGE,
   VOLUME_DIRECTORY,
 } from './layout.js';
-export { exportQueueOf, proxyArguments, requestLogVariables } from './traefik-arguments.js';
+export { COUNTER_ARGUMENTS, exportQueueOf, proxyArguments, requestLogVariables } from './traefik-arguments.js';

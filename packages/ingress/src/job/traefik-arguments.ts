@@ -5,7 +5,7 @@ import { DEFAULT_READ_TIMEOUT, type IngressSettings } from './settings.js';
 const COMMON = ['--global.checkNewVersion=false', '--log.noColor=true', '--providers.providersThrottleDuration=100ms'];
 
 /** Only the counters of routers are needed. Their histograms cannot be turned off, but can have a single bucket. */
-const COUNTERS = Object.entries({
+export const COUNTER_ARGUMENTS: readonly string[] = Object.entries({
   manualRouting: true,
   addRoutersLabels: true,
   addEntryPointsLabels: false,
@@ -90,7 +90,7 @@ export function proxyArguments(settings: IngressSettings, memory: number): reado
     `--providers.nomad.endpoint.address=unix://${CATALOG_SOCKET}`,
     // The controller puts 17 characters before the name of a service.
     '--providers.nomad.defaultRule=Host(`{{ normalize .Name | substr 17 -1 }}`)',
-    ...(settings.controller?.countsRequests === true ? COUNTERS : []),
+    ...(settings.controller?.countsRequests === true ? COUNTER_ARGUMENTS : []),
     ...(settings.requestLog === true ? requestLogArguments(exportQueueOf(memory)) : []),
   ];
 }

@@ -90,12 +90,24 @@ function trackedOf(row: v.InferOutput<typeof ROW>): TrackedAlert {
   const [id, owner, check, subject, notified, resolutions, { held, event, gone, told } = {}] = row;
   // The next poll that finds the alert replaces this one, so it is sent only for an event that is over.
   const alert: Alert = {
-    ...{ id, owner, check, subject, severity: SEVERITIES[event ?? 1], holdMs: HOLD_MS, isEvent: event !== undefined },
+    id,
+    owner,
+    check,
+    subject,
+    severity: SEVERITIES[event ?? 1],
+    holdMs: HOLD_MS,
+    isEvent: event !== undefined,
     cause: 'A run has failed before the watcher restarted',
     remedy: '`steppe job status` shows the runs of the job.',
   };
   return {
-    ...{ id, owner, check, subject, notified: SEVERITIES[notified], resolutions, toldMs: told },
+    id,
+    owner,
+    check,
+    subject,
+    notified: SEVERITIES[notified],
+    resolutions,
+    toldMs: told,
     pending: held === undefined ? undefined : { alert, progress: held / 100 },
     absentMs: gone === undefined ? undefined : gone * 1_000,
   };

@@ -89,7 +89,12 @@ function encodeHealth(
     Crashes: crashes && {
       Count: crashes.count,
       Recent: crashes.recent.slice(0, maxCrashes).map(({ allocId, group, kind, reason, summary, task, atMs }) => ({
-        ...{ AllocID: allocId, Group: group, Kind: kind, Reason: reason, Summary: summary, Task: task },
+        AllocID: allocId,
+        Group: group,
+        Kind: kind,
+        Reason: reason,
+        Summary: summary,
+        Task: task,
         Time: new Date(atMs).toJSON(),
       })),
       Since: new Date(crashes.sinceMs).toJSON(),

@@ -23,13 +23,20 @@ export function recordCrashes(tx: StateTransaction, reported: Allocation): void 
   // The watcher tells crashes apart by their times.
   const firstMs = Math.abs(modifyTimeMs - lastMs) < 1_000 ? Math.max(modifyTimeMs, lastMs + 1) : modifyTimeMs;
   const added = crashes.slice(-MAX_RECENT).map(({ task, kind, reason, summary }, at) => ({
-    ...{ atMs: firstMs + at, allocId: reported.id, kind, reason, summary },
+    atMs: firstMs + at,
+    allocId: reported.id,
+    kind,
+    reason,
+    summary,
     group: reported.taskGroup.slice(0, MAX_NAME),
     task: task.slice(0, MAX_NAME),
   }));
   const series = firstMs - lastMs < CRASH_SERIES_MS ? { count, sinceMs } : { count: 0, sinceMs: firstMs };
   tx.put(CRASHES, {
-    ...{ namespace, id, count: series.count + crashes.length, sinceMs: series.sinceMs },
+    namespace,
+    id,
+    count: series.count + crashes.length,
+    sinceMs: series.sinceMs,
     recent: [...added.toReversed(), ...recent].slice(0, MAX_RECENT),
   });
 }

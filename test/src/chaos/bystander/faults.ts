@@ -4,24 +4,29 @@ import assert from 'node:assert/strict';
 import { randomUUID } from 'node:crypto';
 import type { IngressCluster } from '../../ingress/ingress-cluster.js';
 import type { Lookout } from './lookout.js';
-import { DOMAIN } from './rival-acts.js';
+import { DOMAIN, submitHugeJobs } from './rival-acts.js';
 import { taggedJob, type Team } from './team.js';
 
 interface Scene {
   readonly cluster: IngressCluster;
   readonly team: Team;
+  readonly rival: Team;
 }
 
 interface Fault {
   /** Matches the line that names its finding. */
   readonly finding: RegExp;
   readonly strike: (scene: Scene) => Promise<unknown>;
-  readonly repair: (scene: Scene) => Promise<unknown>;
+  /** A fault without a repair is over by itself, and its end is not told. */
+  readonly repair?: (scene: Scene) => Promise<unknown>;
 }
 
 /** Tasks print it, and get it as an argument and in a URL. */
 const CANARY = randomUUID();
 const FILLER = '/var/lib/filler';
+/** The path that a visitor keeps requesting from the app. */
+const VISITED = '/run/shared/visited';
+const HUGE_JOBS = 70;
 /** Twice what is promised, because the machine may be busy. */
 const TOLD_MS = 240_000;
 
@@ -65,6 +70,21 @@ const FAULTS: readonly Fault[] = [
     repair: ({ team }) => team.submit(service('crashing', {})),
   },
   {
+    finding: /job stumbling in shop$/,
+    strike: ({ team }) =>
+      team.submit({
+        ...service('stumbling', {
+          ...shell('test -e /local/once && exec sleep 86400; touch /local/once; exit 1'),
+          RestartPolicy: { Delay: 1e9 },
+        }),
+      }),
+  },
+  {
+    finding: /jobs\.requests: app shop in shop$/,
+    strike: ({ cluster }) => cluster.run(`echo error > ${VISITED}`),
+    repair: ({ cluster }) => cluster.run(`echo > ${VISITED}`),
+  },
+  {
     finding: /job fetching in shop$/,
     strike: ({ team }) =>
       team.submit(service('fetching', { Artifacts: [{ GetterSource: `http://10.0.0.2:1/${CANARY}` }] })),
@@ -101,19 +121,34 @@ const FAULTS: readonly Fault[] = [
 export async function sufferFaults(scene: Scene, lookout: Lookout): Promise<string> {
   const linesOf = ({ finding }: Fault, kind: RegExp): readonly string[] =>
     lookout.lines.filter((line) => kind.test(line) && finding.test(line));
+  /** Resolves to the longest time in seconds from a step until it was told. */
   const measure = async (step: 'strike' | 'repair', kind: RegExp): Promise<number> => {
-    for (const fault of FAULTS) await fault[step](scene);
-    const begunMs = performance.now();
+    const untold = new Map<Fault, number>();
+    for (const fault of FAULTS) {
+      await fault[step]?.(scene);
+      if (fault[step] !== undefined) untold.set(fault, performance.now());
+    }
+    let longestMs = 0;
     await eventually(TOLD_MS, () => {
-      for (const fault of FAULTS)
-        assert.ok(linesOf(fault, kind).length > 0, `${fault.finding} is not in:\n${lookout.text}`);
+      for (const [fault, begunMs] of untold) {
+        longestMs = Math.max(longestMs, performance.now() - begunMs);
+        if (linesOf(fault, kind).length > 0) untold.delete(fault);
+      }
+      assert.ok(
+        untold.size === 0,
+        `${Array.from(untold.keys(), ({ finding }) => finding).join()} is not in:\n${lookout.text}`,
+      );
     });
-    return Math.round((performance.now() - begunMs) / 1_000);
+    return Math.round(longestMs / 1_000);
   };
+  assert.equal(await submitHugeJobs(scene.rival, 'huge', HUGE_JOBS), HUGE_JOBS);
+  const visit = `curl -sk -m 5 -o /dev/null https://${DOMAIN}/$(cat ${VISITED})`;
+  await scene.cluster.run(`echo > ${VISITED}; (setsid sh -c 'while sleep 0.2; do ${visit}; done' > /dev/null 2>&1 &)`);
   const times = [await measure('strike', /^\[(warning|critical)\]/), await measure('repair', /^\[ended\]/)];
+  assert.equal(await lookout.countRestarts(), 0, 'the watcher has restarted');
   for (const fault of FAULTS)
     for (const kind of [/^\[warning\]/, /^\[critical\]/, /^\[ended\]/])
       assert.ok(linesOf(fault, kind).length <= 1, `${fault.finding} is repeated in:\n${lookout.text}`);
   assert.ok(!lookout.text.includes(CANARY), `a secret is in:\n${lookout.text}`);
-  return `told after ${times[0]} s, and their ends after ${times[1]} s`;
+  return `told after at most ${times[0]} s, and their ends after ${times[1]} s`;
 }

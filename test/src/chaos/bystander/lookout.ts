@@ -45,6 +45,14 @@ export class Lookout {
     await cluster.steppe(`notifications enable -format=ntfy -webhook=${RECEIVER}`);
   }
 
+  async countRestarts(): Promise<number> {
+    const text = await this.#cluster.steppe('job allocs -json -namespace=steppe-notifications steppe-notifications');
+    const all = JSON.parse(text) as readonly {
+      readonly TaskStates: { readonly watcher: { readonly Restarts: number } };
+    }[];
+    return all.reduce((sum, { TaskStates }) => sum + TaskStates.watcher.Restarts, 0);
+  }
+
   /** Waits for what may still be told. @returns all that was */
   async settle(): Promise<readonly string[]> {
     await pause(PROMISED_MS);

@@ -64,6 +64,21 @@ const withMiddlewares = ({ id }: Scene, tags: readonly string[]): Omit<TaggedJob
   ],
 });
 
+/**
+ * Registers jobs without instances that are just below the limit of a job. They look like apps and like the records of
+ * backups, which Steppe's own jobs read. Resolves to the number of those that were accepted.
+ */
+export async function submitHugeJobs(rival: Team, id: string, count: number): Promise<number> {
+  // One character beyond Latin-1 doubles the memory of the whole text.
+  const Meta = { steppe_deploy: 'true', note: `€${'x'.repeat(3_500_000)}` };
+  let accepted = 0;
+  for (let n = 0; n < count; n += 1) {
+    const ID = n % 2 === 0 ? `${id}-${n}` : `${id}-${n}/backup`;
+    if (await rival.submit({ ...taggedJob({ id, tags: [], count: 0, services: 0 }), ID, Meta })) accepted += 1;
+  }
+  return accepted;
+}
+
 /** An app without instances, whose domains are named as by `steppe deploy`. */
 const appWithDomains = (id: string, count: number): object => ({
   ...taggedJob({
@@ -187,6 +202,8 @@ export const ACTS = {
     }
     return 'apps with new domains that come and go';
   },
+
+  huge: async ({ rival, id }) => `${await submitHugeJobs(rival, id, 10)} of 10 huge jobs were accepted`,
 
   // A few writers give the lists something to show.
   reads: (scene) => floodServer(scene, { writeShare: 0.1, lastsMs: 2_000 }),

@@ -146,7 +146,7 @@ class BystanderRun {
   }
 
   playFaults(): Promise<void> {
-    const scene = { cluster: this.cluster, team: this.#shop };
+    const scene = { cluster: this.cluster, team: this.#shop, rival: this.#rival };
     return this.#step('faults that need a person', () => sufferFaults(scene, this.lookout));
   }
 

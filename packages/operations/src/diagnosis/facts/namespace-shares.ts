@@ -1,6 +1,6 @@
 // Limits what the lists of one namespace can cost a reader of all namespaces.
 
-/** The JSON of a namespace in one list, in characters. That is enough for about 6,000 ordinary jobs. */
+/** The JSON of a namespace in one list, in characters. That is enough for about 3,000 ordinary jobs. */
 const SHARE = 2 * 1_024 * 1_024;
 
 /** Collects the pages of a list that is sorted by namespace, and keeps of each namespace only its share. */
