@@ -63,10 +63,15 @@ test('a job file has its own remedy, a stopped app none, and what cannot be read
   await shop.edit(({ Meta }) => delete Meta?.['steppe_deploy']);
   expect(await judge(shop)).toMatchObject([{ remedy: expect.stringContaining('-output') }]);
   expect((await shop.succeed('deploy -output')).out).toContain('steppe_deploy_helper');
+  // Servers of Steppe 0.6.0 ignore `brief`, so the job itself is read.
+  const stubs = await shop.api.get('/v1/jobs', { meta: true });
+  shop.intercept['GET /v1/jobs'] = () => ({ body: stubs });
+  expect(await judge(shop)).toMatchObject([{ severity: 'critical' }]);
   shop.intercept['GET /v1/job/shop'] = denied;
   expect(await judge(shop)).toEqual([
     { subject: expect.objectContaining({ kind: 'app', id: 'shop' }), reason: expect.stringContaining('token') },
   ]);
+  Reflect.deleteProperty(shop.intercept, 'GET /v1/jobs');
   await shop.api.delete('/v1/job/{id}', { id: 'shop' });
   expect(await judge(shop)).toEqual([]);
   shop.intercept['GET /v1/jobs'] = denied;

@@ -226,6 +226,15 @@ test('the last repeat of a crash is told although no other follows', async () =>
   expect(await toldOfCrashes([0, 10], 3)).toEqual([1, 60]);
 });
 
+test('a summary is sent although its job is stopped meanwhile', async () => {
+  const run = new Run();
+  const crashAt = (lastMs: number): readonly Alert[] => [
+    fault('crash', { isEvent: true, series: { lastMs, ageMs: 0 } }),
+  ];
+  expect([...(await run.poll(crashAt(0), PROMISED)), ...(await run.poll(crashAt(600_000)))]).toEqual(['crash']);
+  expect(await run.poll([], 60 * MINUTE)).toEqual(['crash']);
+});
+
 test('crashes are not told beside the alert about their loop', async () => {
   expect(await toldOfCrashes([0, 1, 2, 70], 2, [fault('loop')])).toEqual([]);
 });

@@ -18,7 +18,7 @@ const HOSTS: readonly (readonly [RegExp, Format])[] = [
   [/^chat\.googleapis\.com$/, 'text'],
 ];
 const SUPPRESS_EMBEDS = 4;
-/** Slack splits a longer `text`, and so does Mattermost with its oldest database schema. */
+/** This is the length that Slack recommends for `text`. The other chat servers allow more. */
 const MAX_TEXT_BYTES = 4_000;
 const FULL_WIDTH_OFFSET = 0xfee0;
 /** This limit applies to each of the two lists, because many web servers refuse bodies over 100 kB. */

@@ -33,8 +33,9 @@ function postpone(transition: Transition): Transition {
   if (transition.type === 'fire') {
     const { series } = transition.alert;
     if (series === undefined || toldMs === undefined) return transition;
-    // The absolute value keeps a clock that was set back from postponing the summary for as long.
-    const sinceToldMs = Math.abs(series.lastMs - toldMs) + series.ageMs;
+    // The absolute value keeps a clock that was set back from postponing the summary for as long. The age is
+    // that of the last poll that has found the series.
+    const sinceToldMs = Math.abs(series.lastMs - toldMs) + series.ageMs + absentMs;
     const dueInMs = Math.max(transition.dueInMs, (SUMMARY_DELAYS_MS[resolutions] ?? 0) - sinceToldMs);
     return { ...transition, dueInMs };
   }
