@@ -25,4 +25,6 @@ export {
 export { prefersDifferentNodes, startsReplacementFirst } from './app-placement.js';
 export { isIngress } from './ingress-job.js';
 export { changedValues, revertedValues, splitStored, withStored } from './task-env.js';
-export { describeTraffic } from './traffic-text.js';
+export { CRASH_SERIES_MS, recentCrashes } from './crashes.js';
+export { HELPER_DIRECTORY, HELPER_VERSION, runsFaultyHelper, servesFiles } from './helper-faults.js';
+export { describeFailures, describeTraffic } from './traffic-text.js';
