@@ -120,10 +120,14 @@ skipUnless(
 
   test('keeps its data if a dump cannot be loaded', async () => {
     const check = (result: boolean): string => `create or replace function f() returns bool return ${result}`;
-    await sql(`${check(true)}; create table broken (x int check (f())); insert into broken values (1); ${check(false)}`);
+    await sql(
+      `${check(true)}; create table broken (x int check (f())); insert into broken values (1); ${check(false)}`,
+    );
     await cluster.steppe('backups run');
     await sql('drop table broken');
-    expect(await reader.refused('workstation', 'steppe backups restore -yes postgres')).toContain('earlier files again');
+    expect(await reader.refused('workstation', 'steppe backups restore -yes postgres')).toContain(
+      'earlier files again',
+    );
     await eventually(async () => expect(await sql('\\dt')).toMatch(/^public\|orders\|table\|shop\s*$/));
   }, 600_000);
 

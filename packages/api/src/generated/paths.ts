@@ -4302,6 +4302,7 @@ export interface VersionTagResponse {
 
 export interface VolumeFiles {
   Allocations: readonly string[];
+  HasDump: boolean;
   IsDirectory: boolean;
   IsEmpty: boolean;
   IsHeld: boolean;
@@ -5721,6 +5722,18 @@ export interface Paths {
         volume_id?: string;
         /** Gives all files the owner of the volume. */
         chown?: boolean;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+    };
+    /** Give a held host volume the files that a dump has replaced, if that dump has not been loaded. */
+    delete: {
+      parameters: {
+        name: string;
+        /** Default: the node that receives the request. */
+        node_id?: string;
+        /** The ID of a dynamic volume. */
+        volume_id?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };

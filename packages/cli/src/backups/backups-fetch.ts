@@ -26,7 +26,11 @@ export const backupsFetch = defineCommand({
     const repository = await findRepository(flags, io, () => createCommandClient({ flags, io }));
     await withTransfers({ flags, io }, async ({ signal, track }) => {
       const restic = await Restic.open(repository, { environment: io.environment, signal });
-      const backup = findBackup(await restic.list(), wanted, flags.namespace ?? io.environment['NOMAD_NAMESPACE'] ?? 'default');
+      const backup = findBackup(
+        await restic.list(),
+        wanted,
+        flags.namespace ?? io.environment['NOMAD_NAMESPACE'] ?? 'default',
+      );
       (file === '-' ? io.writeError : io.writeOut)(`Reading ${describeBackup(backup)}.\n`);
       const content = file === '-' ? restic.read(backup) : track(`Writing ${file}`, restic.read(backup));
       await withErrorPrefix('Error reading the backup: ', () => writeOutput(file, encode(backup, content), io));
@@ -37,7 +41,8 @@ export const backupsFetch = defineCommand({
 
 function findBackup(listing: BackupListing, wanted: string, namespace: string): StoredBackup {
   const [named] = [wanted, `${namespace}/${wanted}`].flatMap(
-    (name) => listing.backups.findLast(({ file, isTorn }) => !isTorn && contentOf(file).replace(/^\w+ /, '') === name) ?? [],
+    (name) =>
+      listing.backups.findLast(({ file, isTorn }) => !isTorn && contentOf(file).replace(/^\w+ /, '') === name) ?? [],
   );
   return named === undefined ? chooseBackup(listing, wanted, '') : chooseBackup(listing, 'latest', named.file);
 }

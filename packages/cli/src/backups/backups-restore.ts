@@ -93,10 +93,12 @@ export const backupsRestore = defineCommand({
       const source = restic.with({ signal: session.signal });
       // The job must not be stopped for a backup that may have lost data.
       if ((await listOwnRecords(client)).region?.failureKind === 'corrupt')
-        for (const each of restores) for await (const _ of session.track('Checking the backup', source.read(each.backup)));
+        for (const each of restores)
+          for await (const _ of session.track('Checking the backup', source.read(each.backup)));
       const volumes = await applyRestores(session, source, restores, heir?.ID ?? '');
       // A job that has failed on its old data would wait for the delay of its rescheduling.
-      if (isRunning) await client.put('/v1/job/{id}/evaluate', { id }, { JobID: id, EvalOptions: { ForceReschedule: true } });
+      if (isRunning)
+        await client.put('/v1/job/{id}/evaluate', { id }, { JobID: id, EvalOptions: { ForceReschedule: true } });
       if (isRunning) io.writeOut(`Waiting for ${oneLine(id)} to start\n`);
       for (const volume of isRunning ? volumes : []) await awaitUser(session, volume);
     });
@@ -132,7 +134,11 @@ interface Placement {
 }
 
 /** Chooses the node for lost volumes: the named one, that of the job's other volumes, or any with room for the job. */
-async function chooseHeir(client: ApiClient, { job, nodes, wanted }: Placement, named: readonly string[]): Promise<NodeListStub> {
+async function chooseHeir(
+  client: ApiClient,
+  { job, nodes, wanted }: Placement,
+  named: readonly string[],
+): Promise<NodeListStub> {
   const used = wanted.flatMap(({ line }) => line.map(({ nodeId }) => nodeId));
   const [fixed] = [...named, ...used].flatMap((id) => nodes.filter((node) => node.ID === id && isReachable(node)));
   if (fixed !== undefined) return fixed;

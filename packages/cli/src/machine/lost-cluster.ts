@@ -12,8 +12,10 @@ export async function removeLostMachines(io: CliIo, untilMs: number | undefined)
   const nodes = await client.get('/v1/nodes', {});
   // A lost node keeps its status for some time after the restore, so only its connection tells.
   const connected = new Set<string>();
-  for (const { ID: id } of nodes) if ((await client.get('/v1/join/status/{id}', { id })).Problem === '') connected.add(id);
-  if (connected.size === 0) throw new Error('The new client is not connected, so no volume was restored. Repeat this command.');
+  for (const { ID: id } of nodes)
+    if ((await client.get('/v1/join/status/{id}', { id })).Problem === '') connected.add(id);
+  if (connected.size === 0)
+    throw new Error('The new client is not connected, so no volume was restored. Repeat this command.');
   // An interrupted run may have evicted a node, and left its volumes.
   const volumes = await client.get('/v1/volumes', { type: 'host', namespace: '*' });
   const known = new Set([...nodes.map(({ ID }) => ID), ...volumes.map(({ NodeID }) => NodeID)]);

@@ -99,9 +99,18 @@ test('a machine whose work has no other place is refused, and nothing is stopped
 test('a volume that only an old allocation names is neither moved nor lost', async () => {
   const { shop } = await withRecord(await Shop.create());
   const id = await shop.addVolume('old');
-  const old = { Type: 'host', Source: 'old', AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
+  const old = {
+    Type: 'host',
+    Source: 'old',
+    AccessMode: 'single-node-multi-writer',
+    AttachmentMode: 'file-system',
+  } as const;
   const Tasks = [{ Name: 'app', Driver: 'node', Config: { module: 'local/job.js' } }];
-  await shop.api.put('/v1/jobs', {}, { Job: { ID: 'once', Type: 'batch', TaskGroups: [{ Name: 'once', Volumes: { old }, Tasks }] } });
+  await shop.api.put(
+    '/v1/jobs',
+    {},
+    { Job: { ID: 'once', Type: 'batch', TaskGroups: [{ Name: 'once', Volumes: { old }, Tasks }] } },
+  );
   await shop.server.settle();
   await shop.api.delete('/v1/volume/host/{id}', { id });
   expect((await shop.succeed('machine remove -dry-run web')).out).not.toContain('volume');

@@ -45,11 +45,20 @@ export class BackupWorld {
     const shop = await Shop.deployed({ volumes: { data: '/data', files: '/files' }, backup });
     const world = new BackupWorld(shop);
     await shop.addVolume('db');
-    const db = { Type: 'host', Source: 'db', AccessMode: 'single-node-multi-writer', AttachmentMode: 'file-system' } as const;
+    const db = {
+      Type: 'host',
+      Source: 'db',
+      AccessMode: 'single-node-multi-writer',
+      AttachmentMode: 'file-system',
+    } as const;
     const Tasks = [{ Name: 'app', Driver: 'node', Config: { module: 'local/db.js' } }];
-    await shop.api.put('/v1/jobs', {}, {
-      Job: { ID: 'db', TaskGroups: [{ Name: 'db', Volumes: { db }, Tasks }] },
-    });
+    await shop.api.put(
+      '/v1/jobs',
+      {},
+      {
+        Job: { ID: 'db', TaskGroups: [{ Name: 'db', Volumes: { db }, Tasks }] },
+      },
+    );
     const client = world.#connect(BACKUPS_JOB.namespace);
     await ensureNamespace(client, BACKUPS_JOB.namespace, '');
     const program = { source: 'https://example.com/program.tgz', module: 'main.mjs' };

@@ -93,7 +93,13 @@ export class VolumeDisks {
     if (volume === undefined || volume.created?.id !== query.get('volume_id'))
       return void response.writeHead(409).end();
     if (part === undefined) {
-      const { isDirectory: IsDirectory, isEmpty: IsEmpty, isHeld: IsHeld, hasDump: HasDump, users } = await transfers.status(volume);
+      const {
+        isDirectory: IsDirectory,
+        isEmpty: IsEmpty,
+        isHeld: IsHeld,
+        hasDump: HasDump,
+        users,
+      } = await transfers.status(volume);
       return void response.end(JSON.stringify({ IsDirectory, IsEmpty, IsHeld, HasDump, Allocations: users }));
     }
     if (part === 'hold') {

@@ -25,8 +25,25 @@ const RENEWAL_NOTE: Note<Job> = {
   text: 'After the last agent, the upgrade renews these jobs, because they have known faults. The ingress then refuses requests for a few seconds, and so does an app with one instance and no canary. To choose the time, pass -jobs=false, and later run `steppe upgrade -jobs`.',
 };
 
+const COUNTERS_NOTE: Note<Job> = {
+  version: '0.7.0',
+  applies: (job) =>
+    isIngress(job.Namespace, job.ID) &&
+    ingressSettingsOf(job)?.controller?.countsRequests !== true &&
+    !isUnsafeIngress(job),
+  isGeneral: true,
+  text: 'It does not count failed requests, so errors of apps go unnoticed. After the last agent, run `steppe ingress enable -namespace=NAME` with a namespace that it serves, which restarts it.',
+};
+
 /** The notes about jobs, with the most harmful changes first. */
-export const JOB_NOTES: readonly JobNote[] = [SANDBOX_NOTE, RENEWAL_NOTE, RUN_NOTE, ...DEFAULT_NOTES, ...APP_NOTES];
+export const JOB_NOTES: readonly JobNote[] = [
+  SANDBOX_NOTE,
+  RENEWAL_NOTE,
+  COUNTERS_NOTE,
+  RUN_NOTE,
+  ...DEFAULT_NOTES,
+  ...APP_NOTES,
+];
 
 /** The notes about machines, with the most harmful changes first. */
 export const MACHINE_NOTES: readonly Note<Machine>[] = [EXTENSION_NOTE, VAULT_NOTE, PROXY_NOTE];

@@ -72,7 +72,11 @@ export const listOwnRecords = async (client: ApiClient): Promise<BackupRecords> 
 /** The records of apps are read one at a time, because a team can give its jobs any amount of `meta`. */
 export async function listRecords(client: ApiClient): Promise<BackupRecords> {
   const apps: OwnedRecord[] = [];
-  for (const { Namespace: namespace, ID } of await client.get('/v1/jobs', { ...RECORDS_QUERY, meta: false })) {
+  for (const { Namespace: namespace, ID } of await client.get('/v1/jobs', {
+    ...RECORDS_QUERY,
+    meta: false,
+    brief: true,
+  })) {
     const { app } = splitJobId(ID);
     if (namespace === BACKUPS_JOB.namespace || ID !== backupRecordId(app)) continue;
     const record = backupRecordOf(await unlessMissing(client.get('/v1/job/{id}', { namespace, id: ID })));

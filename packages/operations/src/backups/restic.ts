@@ -227,7 +227,9 @@ export class Restic {
       }
     } catch (cause) {
       if (!LOST.test(errorMessage(cause))) throw cause;
-      throw new Error(`the repository has lost data of this backup, so choose another (${errorMessage(cause)})`, { cause });
+      throw new Error(`the repository has lost data of this backup, so choose another (${errorMessage(cause)})`, {
+        cause,
+      });
     }
     if (seen !== bytes) throw new Error(`restic has read ${seen} bytes of the backup, instead of ${bytes}`);
   }

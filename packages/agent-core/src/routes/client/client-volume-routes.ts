@@ -72,8 +72,16 @@ export class ClientVolumeRoutes implements HttpRouteContribution {
       summary: 'Read whether a host volume has files, is held, or is in use.',
       describes: { query: QUERY, reply: STATUS },
       handle: async (request) => {
-        const { isDirectory, isEmpty, isHeld, hasDump, users } = await this.#run(request, (all, volume) => all.status(volume));
-        return json({ IsDirectory: isDirectory, IsEmpty: isEmpty, IsHeld: isHeld, HasDump: hasDump, Allocations: users });
+        const { isDirectory, isEmpty, isHeld, hasDump, users } = await this.#run(request, (all, volume) =>
+          all.status(volume),
+        );
+        return json({
+          IsDirectory: isDirectory,
+          IsEmpty: isEmpty,
+          IsHeld: isHeld,
+          HasDump: hasDump,
+          Allocations: users,
+        });
       },
     }),
     defineRoute({
