@@ -34,7 +34,7 @@ beforeAll(async () => {
   const root = { token: 'root' };
   deployment = (await agent.request('/v1/job/shop/deployment', root)).json()['ID'];
   const creation = { ...root, method: 'PUT', body: '{"Volume":{"Name":"files"}}' };
-  volume = (await agent.request('/v1/volume/host/create', creation)).json()['Volume'].ID;
+  volume = (await agent.request('/v1/volume/host/create', creation)).json()['Volume']['ID'];
   await agent.request('/v1/var/shop-key', { ...root, method: 'PUT', body: '{"Items":{"a":"b"}}' });
   await eventually(async () => expect((await agent.request('/v1/services', root)).text).toContain('shop'));
 });
@@ -61,7 +61,7 @@ test("only a management token reaches a directory of the node that was registere
   const { NodeID } = (await agent.request(`/v1/allocation/${alloc}`, { token: 'root' })).json();
   const body = JSON.stringify({ Volume: { Name: 'own', NodeID, HostPath: createTempDirectory() } });
   const { Volume } = (await agent.request('/v1/volume/host/register', { token: 'root', method: 'PUT', body })).json();
-  const read = (token: string) => agent.request(`/v1/client/volume/own/archive?volume_id=${Volume.ID}`, { token });
+  const read = (token: string) => agent.request(`/v1/client/volume/own/archive?volume_id=${Volume['ID']}`, { token });
   expect([(await read('owner')).status, (await read('root')).status]).toEqual([403, 200]);
 });
 
