@@ -114,6 +114,7 @@ export function startFleetNode(number: number, deps: FleetNodeDeps, introToken =
       ...base,
       caller,
       link: new RpcVolumeLink(rpc, volumeChanges),
+      holds: { hold: unchanging, load: () => Promise.resolve(false) },
       plugins: [],
       file: undefined,
     }),

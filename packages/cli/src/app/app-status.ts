@@ -74,7 +74,7 @@ function factsOf(status: ShownStatus, ofJob: readonly (readonly [string, string]
     ['Requests', Traffic === null ? TrafficProblem && `unknown: ${TrafficProblem}` : describeTraffic(Traffic)],
     ['Pre-deploy Step', ReleaseStep === null || isStepOutdated ? '' : runText(ReleaseStep)],
     ['Last Backup', status.LastBackup === null ? 'none' : formatAge(status.LastBackup, Date.now())],
-    ['Last Restore', restore && `${formatAge(restore.Time, Date.now())}, from ${oneLine(restore.Source)}`],
+    ['Last Restore', restore ? `${formatAge(restore.Time, Date.now())}, from ${oneLine(restore.Source)}` : ''],
   ] as const;
   return formatKeyValues(facts.filter(([, value]) => value !== ''));
 }

@@ -155,8 +155,9 @@ async function chooseHeir(
 async function cancel(client: ApiClient, wanted: readonly WantedVolume[], io: CliIo): Promise<number> {
   const lines: string[] = [];
   for (const each of wanted) {
-    const released = await cancelHold({ client, report: () => undefined }, each);
-    if (released !== undefined) lines.push(`Released ${describeVolume(released)}.`);
+    const { released, isReverted } = await cancelHold({ client, report: () => undefined }, each);
+    const files = isReverted === true ? 'its files from before the restore' : 'the files that it has';
+    if (released !== undefined) lines.push(`Released ${describeVolume(released)} with ${files}.`);
     for (const { id, namespace } of each.line.filter((volume) => released && volume !== released && volume.id !== ''))
       lines.push(`Delete the spare one with \`steppe volume delete -type=host -force -namespace=${namespace} ${id}\`.`);
   }

@@ -227,7 +227,7 @@ export class Restic {
       }
     } catch (cause) {
       if (!LOST.test(errorMessage(cause))) throw cause;
-      throw new Error(`the repository has lost data of this backup, so choose another (${errorMessage(cause)})`, {
+      throw new Error(`This backup has lost data in the repository, so choose another from \`steppe backups list\` (${errorMessage(cause)})`, {
         cause,
       });
     }

@@ -74,17 +74,20 @@ async function findConfigured(
 /**
  * Gives up an unfinished restore or move. It releases the oldest volume of a line, unless one is in service. A dump
  * that was not loaded gives way to the earlier files.
- * @returns the released volume
+ * @returns the released volume, and whether it has its earlier files again
  */
-export async function cancelHold(session: Session, { line }: WantedVolume): Promise<KnownVolume | undefined> {
+export async function cancelHold(
+  session: Session,
+  { line }: WantedVolume,
+): Promise<{ readonly released?: KnownVolume | undefined; readonly isReverted?: boolean }> {
   const held: KnownVolume[] = [];
   for (const volume of line) {
     const status = await readVolumeStatus(session, volume).catch(() => undefined);
-    if (status?.HasDump === true) return (await revertDump(session, volume)) || status.IsHeld ? volume : undefined;
-    if (status?.IsHeld === false) return undefined;
+    if (status?.HasDump === true) return { released: volume, isReverted: await revertDump(session, volume) };
+    if (status?.IsHeld === false) return {};
     if (status !== undefined) held.push(volume);
   }
-  const [oldest] = held;
-  if (oldest !== undefined) await releaseVolume(session, oldest);
-  return oldest;
+  const [released] = held;
+  if (released !== undefined) await releaseVolume(session, released);
+  return { released };
 }
