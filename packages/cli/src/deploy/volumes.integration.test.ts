@@ -194,6 +194,7 @@ test('an archive replaces no file, and no volume that is in use or that it was n
     await expectAllRefuse(shop, text, [`app volume ${line}`]);
   await shop.succeed('app stop');
   await expectAllRefuse(shop, 'is not a gzipped tar file', ['app volume restore -replace data server.js']);
+  writeFiles(shop.disks.pathsOf(DATA)[0] ?? '', { old: '' });
   writeFiles(shop.directory, { 'other.tar.gz': gzipSync(Buffer.alloc(1_024)) });
   await expectAllRefuse(shop, 'add -foreign', ['app volume restore -replace data other.tar.gz']);
 });

@@ -227,9 +227,12 @@ export class Restic {
       }
     } catch (cause) {
       if (!LOST.test(errorMessage(cause))) throw cause;
-      throw new Error(`This backup has lost data in the repository, so choose another from \`steppe backups list\` (${errorMessage(cause)})`, {
-        cause,
-      });
+      throw new Error(
+        `This backup has lost data in the repository, so choose another from \`steppe backups list\` (${errorMessage(cause)})`,
+        {
+          cause,
+        },
+      );
     }
     if (seen !== bytes) throw new Error(`restic has read ${seen} bytes of the backup, instead of ${bytes}`);
   }

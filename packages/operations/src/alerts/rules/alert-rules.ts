@@ -35,8 +35,8 @@ const HOLD_TIMES: Readonly<Record<string, number>> = {
 };
 /** The ingress has seen the errors of an app last for some time already. */
 const ERRORS_HOLD_MS = HOLD_MS / 2;
-/** The kinds of causes with which the health of a job reports its crashes. */
-const CRASH_KINDS: ReadonlySet<string> = new Set(['exit', 'oom', 'check', 'restarts']);
+/** The kinds of causes with which the health of a job reports its crashes, and names what has caused them. */
+const CRASH_KINDS: ReadonlySet<string> = new Set(['exit', 'oom', 'check']);
 /** The kinds of these checks are separate problems. The kinds of other checks are phases of one problem. */
 const CHECKS_WITH_SEPARATE_KINDS: ReadonlySet<string> = new Set([
   'security.isolation',

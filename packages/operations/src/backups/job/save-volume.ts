@@ -13,7 +13,10 @@ type Command = Parameters<typeof execIn>[1];
 
 export async function saveVolume(saving: Saving, volume: KnownVolume): Promise<BackupRecord> {
   const { Allocations: users, IsHeld, HasDump } = await readVolumeStatus(saving, volume);
-  if (HasDump) throw new Error('Its restore is unfinished, because its job has not loaded the dump. If the load fails, run `steppe backups restore -cancel JOB`.');
+  if (HasDump)
+    throw new Error(
+      'Its restore is unfinished, because its job has not loaded the dump. If the load fails, run `steppe backups restore -cancel JOB`.',
+    );
   for (const id of IsHeld ? [] : (users ?? [])) {
     const allocation = await unlessMissing(saving.client.get('/v1/allocation/{id}', { id }));
     // Whoever may only read a volume must not decide what its backups contain.

@@ -8,6 +8,9 @@ import { operand, type Check, type Finding } from './check.js';
 const REMEDY =
   '`steppe job logs -namespace=NAMESPACE JOB` shows its output. For an app, `steppe app status` lists the recent crashes.';
 
+const MEMORY_REMEDY =
+  'Raise `memory` in the settings of the app, or in the resources of the task, unless it has a leak.';
+
 const minuteOf = (time: string): string => `${time.slice(0, 10)} ${time.slice(11, 16)} UTC`;
 
 function findingsOf({ Namespace, ID, Crashes }: HealthRow, nowMs: number): readonly Finding[] {
@@ -23,7 +26,7 @@ function findingsOf({ Namespace, ID, Crashes }: HealthRow, nowMs: number): reado
       subject: namespacedSubject('job', Namespace, ID),
       cause: `${lead}: ${last.Summary}`,
       causeWithOutput: `${lead}: ${last.Reason}`,
-      remedy: REMEDY,
+      remedy: last.Kind === 'oom' ? MEMORY_REMEDY : REMEDY,
       values: { NAMESPACE: shellWord(Namespace), JOB: operand(ID) },
     },
   ];

@@ -15,6 +15,8 @@ export interface Condition extends Explanation {
 
 /** Two failures within this time are a loop. */
 const LOOP_GAP_MS = 15 * 60_000;
+/** A task whose crashes are further apart than this serves between them, so it is not down while it runs. */
+const SERVING_GAP_MS = 2 * RECOVERY_MS;
 /** A loop has ended after twice the time between its last failures, but no sooner than this. */
 const SETTLE_MS = 5 * 60_000;
 /** An allocation that is pending for longer is stuck. */
@@ -122,11 +124,12 @@ function restartLoop(allocation: Allocation, nowMs: number): Condition | undefin
     const times = crashTimes(state);
     // The node's clock may be ahead, but no crash is later than its report.
     const aheadMs = Math.max(0, (times.at(-1) ?? 0) - allocation.modifyTimeMs);
+    const hasServed = (times.at(-1) ?? 0) - (times.at(-2) ?? 0) > SERVING_GAP_MS;
     const loop = loopOf(
       times.map((timeMs) => timeMs - aheadMs),
       nowMs,
       // The verdict of a deployment may be older than the crashes.
-      { isRunning: state.state === 'running', isHealthy: false },
+      { isRunning: state.state === 'running', isHealthy: hasServed },
     );
     if (loop === undefined) continue;
     const alone = { ...allocation, taskStates: { [task]: state }, deploymentStatus: undefined };

@@ -1,6 +1,7 @@
 import { expect, test } from '@jest/globals';
 import type { Allocation, TaskEvent, TaskState } from '@steppe/domain';
 import { ALLOCATION_WIRE, RECOVERY_MS } from '@steppe/domain/internal';
+import { conditionOf } from './allocation-condition.js';
 import { allocationProblem } from './allocation-problem.js';
 
 const NOW_MS = 10_000_000;
@@ -68,4 +69,14 @@ test('a task waits for a missing value', () => {
     status: 'waiting',
     logsHelp: false,
   });
+});
+
+test('a running task is down only if its last crashes were close together', () => {
+  const stateAfter = (gapMs: number): string => {
+    const events = [...CRASH.map((each) => ({ ...each, timeMs: NOW_MS - gapMs })), ...CRASH, STARTED];
+    const main = { state: 'running', restarts: 2, startedAtMs: NOW_MS, events } as unknown as TaskState;
+    const running = { clientStatus: 'running', desiredStatus: 'run', modifyTimeMs: NOW_MS, taskStates: { main } };
+    return conditionOf({ ...ALLOCATION_WIRE.empty, ...running } as Allocation, NOW_MS, false).state;
+  };
+  expect([stateAfter(30_000), stateAfter(180_000)]).toEqual(['down', 'shaky']);
 });
