@@ -162,12 +162,15 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 const REGISTRATION_OVERRIDE =
   /^PUT \/v1\/(jobs|steppe\/app\/:name\/(releases|start)|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
-/** These need a variable's event, a stored job with volumes, a plugin, a failed placement, or a node with allocations, which other tests set up. */
+/** These need a variable's event, a stored job with volumes, a plugin, a failed placement, a node with allocations, or a directory of a node, which other tests set up. */
 const UNREACHED = [
   'GET /v1/event/stream: list',
   'GET /v1/plugin/csi/:id+: read-job',
   'PUT /v1/job/:id+/plan: read-job',
   'PUT /v1/node/:id/evict: read-job list',
+  ...['GET ', 'GET /archive', 'PUT /archive', 'DELETE /archive', 'PUT /hold', 'DELETE /hold'].map(
+    (route) => `${route.replace(' ', ' /v1/client/volume/:name')}: Mgmt`,
+  ),
   ...[
     'steppe/app/:name/releases',
     'steppe/app/:name/start',

@@ -143,7 +143,9 @@ class Model {
       const now = this.states;
       const changed = NAMES.filter((name) => !equals(old[name], now[name]));
       expect(changed.filter((name) => !isWhole(name, now[name]))).toEqual([]);
-      if (changed.length > 0) expect(names.map((name) => shop.disks.isHeld(this.pathOf(name)))).not.toContain(false);
+      // A volume without any backup takes no part in the restore.
+      const parts = names.filter((name) => this.#saved.some((each) => each.name === name));
+      if (changed.length > 0) expect(parts.map((name) => shop.disks.isHeld(this.pathOf(name)))).not.toContain(false);
       result = await shop.run(line);
     }
     if (result.code !== 0 && this.#saved.some(({ name, mayBeLost }) => mayBeLost && names.includes(name)))
