@@ -76,7 +76,7 @@ test('a running task is down only if its last crashes were close together', () =
     const events = [...CRASH.map((each) => ({ ...each, timeMs: NOW_MS - gapMs })), ...CRASH, STARTED];
     const main = { state: 'running', restarts: 2, startedAtMs: NOW_MS, events } as unknown as TaskState;
     const running = { clientStatus: 'running', desiredStatus: 'run', modifyTimeMs: NOW_MS, taskStates: { main } };
-    return conditionOf({ ...ALLOCATION_WIRE.empty, ...running } as Allocation, NOW_MS, false).state;
+    return conditionOf({ ...(ALLOCATION_WIRE.empty as Allocation), ...running }, NOW_MS, false).state;
   };
   expect([stateAfter(30_000), stateAfter(180_000)]).toEqual(['down', 'shaky']);
 });
