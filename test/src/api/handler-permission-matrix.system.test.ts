@@ -61,7 +61,8 @@ test("only a management token reaches a directory of the node that was registere
   const { NodeID } = (await agent.request(`/v1/allocation/${alloc}`, { token: 'root' })).json();
   const body = JSON.stringify({ Volume: { Name: 'own', NodeID, HostPath: createTempDirectory() } });
   const { Volume } = (await agent.request('/v1/volume/host/register', { token: 'root', method: 'PUT', body })).json();
-  const read = (token: string) => agent.request(`/v1/client/volume/own/archive?volume_id=${Volume['ID']}`, { token });
+  const id: string = Volume['ID'];
+  const read = (token: string) => agent.request(`/v1/client/volume/own/archive?volume_id=${id}`, { token });
   expect([(await read('owner')).status, (await read('root')).status]).toEqual([403, 200]);
 });
 

@@ -226,7 +226,7 @@ export class Restic {
         yield chunk;
       }
     } catch (cause) {
-      if (!LOST.test(errorMessage(cause))) throw cause;
+      if (!(cause instanceof ResticFailure && LOST.test(cause.output))) throw cause;
       throw new Error(
         `This backup has lost data in the repository, so choose another from \`steppe backups list\` (${errorMessage(cause)})`,
         {

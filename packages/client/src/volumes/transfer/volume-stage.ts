@@ -83,7 +83,11 @@ export const revertDump = (path: string): Promise<void> =>
   using(Directory.open(path), (volume) =>
     withStage(volume, async (stage) => {
       if (stage.lstat('previous') === undefined) return;
-      await commit(volume, stage, 'previous').finally(() => settle(volume, stage));
+      try {
+        await commit(volume, stage, 'previous');
+      } finally {
+        await settle(volume, stage);
+      }
     }),
   );
 
