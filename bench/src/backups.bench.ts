@@ -18,7 +18,7 @@ const PROJECT = {
 const NOTE =
   'One server, one node and SeaweedFS on one machine, with ACLs and TLS. The files are new and random. ' +
   'A run also checks the repository and backs up the region, and a restore also stops the app and waits until it runs again, ' +
-  'which is all that the first row shows. restic restores into an empty directory, which is then flushed. ' +
+  'which is all that the first row shows. A restore also deletes the old files. restic restores into an empty directory, which is then flushed. ' +
   'The memory is the peak of the resident memory of the program of the run and of restic together.';
 const COLUMNS = [
   'Volume',
