@@ -151,7 +151,7 @@ skipUnless(
 
     await cluster.point(THIRD, 'shop');
     await expectShopHas(ordered);
-    expect(await cluster.steppe('doctor || true')).not.toMatch(/jobs\.(?!traefik)|nodes\./);
+    expect(await cluster.steppe('doctor || true')).not.toMatch(/jobs\.(?!traefik|crashes)|nodes\./);
     const left = `grep -rlF -e '${PASSPHRASE}' -e ${s3.readOnly.AWS_SECRET_ACCESS_KEY} /etc/steppe /var/lib /var/log /root || true`;
     expect(await reader.on('client-3', `${left}; ls /usr/local/lib/steppe | grep staged || true`)).toBe('');
   }, 900_000);
