@@ -102,7 +102,7 @@ describe('an agent that accepts connections but never answers', () => {
 
 /** Free-form values, which cannot be completed. */
 const FREE =
-  /^(action|address(es)?|domain|ports?|arguments?|character|check|command|(\[process=\])?count|cron|duration|group|header|id|index|ip|key|method|name|name, id, address or user@host|name=value, or -|path|path or url|repository|service id|snapshot (id|name)|specification|task|token, or -|url|user@host|value|version or tag)$/;
+  /^(action|address(es)?|app or job|\[namespace\/\]name|domain|ports?|arguments?|character|check|command|(\[process=\])?count|cron|duration|group|header|id|index|ip|key|method|name|name, id, address or user@host|name=value, or -|path|path or url|repository|service id|snapshot (id|name)|specification|task|token, or -|url|user@host|value|version or tag)$/;
 
 test('the source of every argument and value is known', async () => {
   const placeholders: string[] = [];
