@@ -18,6 +18,8 @@ export const createSteppeCluster = ({ defaults, ...options }: ClusterOptions = {
 export interface ComparedOptions extends Omit<ClusterOptions, 'defaults'> {
   /** Whether the agents have ACLs and TLS, as `steppe init` sets them up. */
   readonly isSecure?: boolean;
+  /** With `isSecure`, leaves RPC without TLS, so that simulated nodes can join. */
+  readonly hasFleet?: boolean;
   /** Further HCL for all agents. */
   readonly config?: string;
   /** `main.mjs` of another build of Steppe; default: this one. */
@@ -41,5 +43,7 @@ export function createComparedCluster(product: Product, options: ComparedOptions
       ? { runner, ...(main !== undefined && { executable: main }) }
       : { executable: NOMAD ?? 'nomad', runner: [] };
   const all = { ...options, directory, defaults: { ...program, config } };
-  return options.isSecure === true ? new SecureCluster(all, { renews: product === 'Steppe' }) : new Cluster(all);
+  const securesRpc = options.hasFleet !== true;
+  const security = { renews: product === 'Steppe' && securesRpc, securesRpc };
+  return options.isSecure === true ? new SecureCluster(all, security) : new Cluster(all);
 }

@@ -4,16 +4,24 @@ import { execFileSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
+interface Security {
+  /** Whether the agents issue and renew certificates, which Nomad cannot. */
+  readonly renews: boolean;
+  /** Default: true. Simulated nodes have no certificates. */
+  readonly securesRpc?: boolean;
+}
+
 /** A cluster whose agents have ACLs and the `tls` block that `steppe init` writes. */
 export class SecureCluster extends Cluster {
   readonly caFile = join(this.directory, 'nomad-agent-ca.pem');
   readonly #caKeyFile = join(this.directory, 'nomad-agent-ca-key.pem');
   readonly #renews: boolean;
+  readonly #securesRpc: boolean;
 
-  /** @param renews - whether the agents issue and renew certificates, which Nomad cannot */
-  constructor(options: ClusterOptions, { renews }: { readonly renews: boolean }) {
+  constructor(options: ClusterOptions, { renews, securesRpc = true }: Security) {
     super({ ...options, hasAcl: true });
     this.#renews = renews;
+    this.#securesRpc = securesRpc;
     runTlsCommand(this.directory, 'ca', 'create');
   }
 
@@ -24,8 +32,8 @@ export class SecureCluster extends Cluster {
     const tls = `
       tls {
         http = true
-        rpc = true
-        verify_server_hostname = true
+        rpc = ${this.#securesRpc}
+        verify_server_hostname = ${this.#securesRpc}
         ca_file = "${this.caFile}"
         cert_file = "${certFile}"
         key_file = "${keyFile}"
