@@ -54,6 +54,13 @@ describe('encodeJson', () => {
     );
   });
 
+  test('tells objects apart whose keys begin alike, and leaves out undefined members', () => {
+    const objects = [{ b: 1, a: '' }, { b: 1, c: 2 }, { b: 1, a: undefined }, { b: undefined }, { b: 1, a: 2, '"': 3 }];
+    expect(encodeJson([...objects, ...objects])).toBe(
+      `[${Array(2).fill('{"a":"","b":1},{"b":1,"c":2},{"b":1},{},{"\\"":3,"a":2,"b":1}').join()}]`,
+    );
+  });
+
   test('encodes a snapshot only once', () => {
     let reads = 0;
     const snapshot = new JsonSnapshot({

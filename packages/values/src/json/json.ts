@@ -102,57 +102,67 @@ const withToJson = (value: object): unknown =>
  */
 const MAX_CALLS = 200;
 
-function encodeCompact(input: unknown): string {
-  const pieces: string[] = [];
-  appendCompact(pieces, input, MAX_CALLS);
-  // A single `join` creates a flat string. Repeated `+` would create a rope, which V8 must flatten later.
-  return pieces.join('');
+const encodeCompact = (input: unknown): string => flattened(compactText(input, MAX_CALLS));
+
+/** Concatenation creates a rope, which takes several times the memory of its text until something reads it. */
+function flattened(text: string): string {
+  /^/.test(text);
+  return text;
 }
 
-function appendCompact(pieces: string[], input: unknown, calls: number): void {
+function compactText(input: unknown, calls: number): string {
   const scalar = encodeScalar(input);
-  if (scalar !== undefined) {
-    pieces.push(scalar);
-    return;
-  }
-  if (input instanceof JsonSnapshot) {
-    pieces.push(input.compact);
-    return;
-  }
+  if (scalar !== undefined) return scalar;
+  if (input instanceof JsonSnapshot) return input.compact;
   const value = withToJson(input as object);
-  if (calls === 0) appendDeep(pieces, value);
-  else if (value !== input) appendCompact(pieces, value, calls - 1);
-  else if (Array.isArray(value)) appendArray(pieces, value, calls - 1);
-  else appendObject(pieces, value as Encodable, calls - 1);
+  if (calls === 0) return encodeDeep(value);
+  if (value !== input) return compactText(value, calls - 1);
+  if (!Array.isArray(value)) return objectText(value as Encodable, calls - 1);
+  let text = '';
+  for (const item of value) text += (text === '' ? '[' : ',') + compactText(item, calls - 1);
+  return text === '' ? '[]' : `${text}]`;
 }
 
-function appendArray(pieces: string[], items: readonly unknown[], calls: number): void {
-  let opening = '[';
-  for (const item of items) {
-    pieces.push(opening);
-    appendCompact(pieces, item, calls);
-    opening = ',';
-  }
-  pieces.push(opening === '[' ? '[]' : ']');
-}
-
-function appendObject(pieces: string[], object: Encodable, calls: number): void {
+function objectText(object: Encodable, calls: number): string {
   const keys = Object.keys(object);
-  // The built-in encoder is many times faster, and produces the same output for values without special order, types or
-  // snapshots.
-  if (inOrder(keys) && keys.every((key) => isPlain(object[key]))) {
-    pieces.push(JSON.stringify(object));
-    return;
+  if (keys.length === 0) return '{}';
+  const values = Object.values(object);
+  let text = '';
+  for (const { at, first, next } of membersOf(keys)) {
+    const value = values[at];
+    if (value === undefined) continue;
+    const start = text === '' ? first : next;
+    text += value === '' ? `${start}""` : start + compactText(value, calls);
   }
-  let opening = '{';
-  for (const key of sortedKeys(object)) {
-    const field = object[key];
-    if (field === undefined) continue;
-    pieces.push(opening, quote(key), ':');
-    appendCompact(pieces, field, calls);
-    opening = ',';
+  return text === '' ? '{}' : `${text}}`;
+}
+
+/** A member of an object: its position among the keys, and the text before its value if it is the first or a later one. */
+interface Member {
+  readonly at: number;
+  readonly first: string;
+  readonly next: string;
+}
+
+/** The members of recent objects by their first key. Most objects of a reply have the same keys as many others. */
+const SHAPES = new Map<string, { readonly keys: readonly string[]; readonly members: readonly Member[] }[]>();
+/** These bound the memory, because users choose the keys of maps. */
+const MAX_SHAPES = { firstKeys: 256, each: 4, textLength: 2_048 };
+
+/** @returns the members in the byte order of their keys */
+function membersOf(keys: readonly string[]): readonly Member[] {
+  const [firstKey = ''] = keys;
+  const similar = SHAPES.get(firstKey) ?? [];
+  for (const shape of similar) {
+    if (shape.keys.length === keys.length && shape.keys.every((key, at) => key === keys[at])) return shape.members;
   }
-  pieces.push(opening === '{' ? '{}' : '}');
+  const members = keys
+    .map((key, at) => ({ key, at, first: `{${quote(key)}:`, next: `,${quote(key)}:` }))
+    .sort((a, b) => (a.key < b.key ? -1 : 1));
+  if (members.reduce((sum, { next }) => sum + next.length, 0) > MAX_SHAPES.textLength) return members;
+  if (SHAPES.size >= MAX_SHAPES.firstKeys) SHAPES.clear();
+  SHAPES.set(firstKey, [{ keys, members }, ...similar.slice(0, MAX_SHAPES.each - 1)]);
+  return members;
 }
 
 /** The iterative variant, which is slower. Every cycle is deep enough to get here, so only this one looks for them. */
@@ -192,11 +202,6 @@ function appendDeep(pieces: string[], input: unknown): void {
       }
     }
   }
-}
-
-function isPlain(value: unknown): boolean {
-  const type = typeof value;
-  return type === 'string' || type === 'number' || type === 'boolean' || value === null;
 }
 
 /** Values nested deeper than {@link MAX_CALLS} are encoded on one line. */
