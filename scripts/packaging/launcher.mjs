@@ -35,7 +35,7 @@ function openPack() {
       const [start, lineOffset, end] = POSITIONS.slice(2 * id, 2 * id + 3);
       const source = `(function(require,$pack){${read(start, end).toString()}})`;
       const script = new Script(source, { filename, lineOffset, cachedData: compiled[id] && read(...compiled[id]) });
-      globalThis[Symbol.for('steppe.onChunk')]?.({ id, script, build });
+      globalThis[Symbol.for('steppe.onChunk')]?.({ id, script, build, load });
       const run = script.runInThisContext();
       chunks.set(id, run(require, { load, defer, url: import.meta.url }));
     }
