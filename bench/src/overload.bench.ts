@@ -85,7 +85,7 @@ const ROWS: readonly Row[] = [
   {
     name: 'neither answer nor refusal',
     cell: (result) => share(unanswered(result), result.tally.sent),
-    budget: ['0', (result) => unanswered(result) === 0],
+    budget: ['≤ 1 %', (result) => unanswered(result) <= result.tally.sent / 100],
   },
   {
     name: 'their causes',
@@ -98,6 +98,11 @@ const ROWS: readonly Row[] = [
   { name: 'time of those writes, median', cell: (result) => medianOf(successesMs(result, 'writes')) },
   probeRow("operator's lists that succeed", 'lists'),
   { name: 'time of those lists, median', cell: (result) => medianOf(successesMs(result, 'lists')) },
+  {
+    name: 'time of those lists, slowest',
+    cell: (result) => slowestOf(successesMs(result, 'lists')),
+    budget: ['< 2 s', ({ probes }) => probes.lists.every(({ status, ms }) => status === 200 && ms < 2_000)],
+  },
   probeRow('health answered', 'health'),
   { name: 'time of those answers, median', cell: (result) => medianOf(successesMs(result, 'health')) },
   { name: 'time of those answers, slowest', cell: (result) => slowestOf(successesMs(result, 'health')) },

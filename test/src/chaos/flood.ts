@@ -38,13 +38,10 @@ export interface FloodReport {
 
 /** From each address to each server. Its limit of 100 also counts those whose end it has not yet seen. */
 const CONNECTIONS = 64;
-/** Servers let patient callers wait, and only refuse a flood whose callers give up. So every fourth one does. */
+/** Servers let patient writers wait, and only refuse their flood if its callers give up. So every fourth one does. */
 const HASTY_EVERY = 4;
 const HASTY_MS = 1_000;
-/**
- * The others bear this much silence. A list also waits while other lists arrive, because late in a run, dozens of them
- * share the server's time for 100,000 evaluations each. One that was forgotten still fails, once the others have ended.
- */
+/** The others bear this much silence. */
 const SILENCE_MS = 30_000;
 const LISTS = ['jobs?meta=true', 'allocations?resources=true', 'evaluations?reverse=true'];
 
@@ -61,26 +58,20 @@ const FLOODER = `
   const { callers, namespace = 'default', token = '', ca } = JSON.parse(readFileSync(file('settings.json')));
   const { Agent, request } = await import(ca === undefined ? 'node:http' : 'node:https');
   const [counts, harms, parent] = [{ served: 0, refused: 0, abandoned: 0, longestWaitMs: 0 }, new Set(), process.ppid];
-  let listedAt = 0;
   const send = ({ url, agent, list }, method, path, body, patienceMs) => new Promise((resolve, reject) => {
     const sentAt = performance.now();
     const signal = patienceMs && AbortSignal.timeout(patienceMs);
     const giveUp = () => resolve({ status: 'no answer', text: 'nothing arrived for ${SILENCE_MS} ms' });
     if (signal) signal.onabort = giveUp;
-    const options = { method, agent, headers: { 'X-Nomad-Token': token }, signal };
+    const options = { method, agent, headers: { 'X-Nomad-Token': token }, signal, timeout: ${SILENCE_MS} };
     const read = (reply) => {
       counts.longestWaitMs = Math.max(counts.longestWaitMs, performance.now() - sentAt);
-      return list && reply.statusCode === 200 ? finished(reply.on('data', () => (listedAt = performance.now()))) : readText(reply);
+      return list && reply.statusCode === 200 ? finished(reply.resume()) : readText(reply);
     };
     const sent = request(url + '/v1/' + path + '&namespace=' + namespace, options, (reply) =>
       read(reply).then((text) => resolve({ status: reply.statusCode, text, wait: reply.headers['retry-after'] }), reject),
     );
-    const silence = setInterval(() => {
-      if (list && performance.now() - listedAt < ${SILENCE_MS}) return;
-      giveUp();
-      sent.destroy();
-    }, ${SILENCE_MS});
-    sent.on('close', () => clearInterval(silence)).on('error', reject).end(JSON.stringify(body));
+    sent.on('timeout', () => { giveUp(); sent.destroy(); }).on('error', reject).end(JSON.stringify(body));
   }).catch((error) => ({ status: 'an error', text: String(error) }));
   async function insist(caller, method, path) {
     for (let left = 60; ; left -= 1) {

@@ -5,6 +5,7 @@ import { errorMessage, isSteppeError, type Secret } from '@steppe/values';
 import {
   AgentApi,
   FORWARDED_FOR,
+  HELD_BACK,
   MAX_SHORT_BYTES,
   PAUSE_HEADER,
   readRelayReply,
@@ -90,15 +91,19 @@ export class ApiRelay {
    * Resolves when the other agent starts to reply, whatever the reply is.
    * @throws TOO_MANY_HOPS, NO_SERVERS, NODE_UNREACHABLE, AGENT_STALLED, or the reason why the agent could not be reached
    */
-  forward(call: ApiCall, to: Remote): Promise<Reply> {
-    const send = (signal: AbortSignal): Promise<Reply> => this.#send(call, to, signal);
+  forward(call: ApiCall, to: Remote, heldBack = 0): Promise<Reply> {
+    const send = (signal: AbortSignal): Promise<Reply> => this.#send(call, to, heldBack, signal);
     return this.#deps.stalled?.guard(call, to, send) ?? send(call.signal);
   }
 
-  async #send(call: ApiCall, to: Remote, signal: AbortSignal): Promise<Reply> {
+  async #send(call: ApiCall, to: Remote, heldBack: number, signal: AbortSignal): Promise<Reply> {
     if (call.hops >= MAX_HOPS) throw apiError('TOO_MANY_HOPS');
     const from = to.kind !== 'node' && (call.connection?.remoteAddress ?? call.forwardedFor);
-    const headers = { ...carriedHeaders(call), ...(typeof from === 'string' && { [FORWARDED_FOR]: from }) };
+    const headers = {
+      ...carriedHeaders(call),
+      ...(typeof from === 'string' && { [FORWARDED_FOR]: from }),
+      ...(heldBack > 0 && { [HELD_BACK]: `${heldBack}` }),
+    };
     const request: RelayRequest = {
       id: call.id,
       method: call.method,

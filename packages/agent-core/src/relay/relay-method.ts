@@ -14,7 +14,7 @@ const RELAY_REQUEST = fields({
   url: text(MAX_TEXT_LENGTH),
   /** `null` for an anonymous caller. The target agent checks it again. */
   authToken: v.nullable(text(MAX_TEXT_LENGTH)),
-  /** See `ForwardedHeader` and `FORWARDED_FOR`; absent if there are none. */
+  /** See `ForwardedHeader`, `FORWARDED_FOR` and `HELD_BACK`; absent if there are none. */
   headers: v.exactOptional(record(text(MAX_TEXT_LENGTH), HTTP_TOKEN)),
   /**
    * Number of agents that have forwarded the request, including the sender. A forwarded request cannot claim to be
@@ -27,6 +27,9 @@ export interface RelayRequest extends Infer<typeof RELAY_REQUEST> {}
 
 /** The header with `ApiCall.forwardedFor`. Agents set it; that of a caller is not forwarded. */
 export const FORWARDED_FOR = 'x-forwarded-for';
+
+/** The header with `ApiCall.heldBack`, which only agents set too. */
+export const HELD_BACK = 'x-steppe-held-back';
 
 /** A forwarding agent sends a body up to this size to its caller in one packet with the headers. */
 export const MAX_SHORT_BYTES = 16 * 1_024;

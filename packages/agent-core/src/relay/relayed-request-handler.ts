@@ -13,7 +13,14 @@ import {
 import { rpcStreamEndpoint, type RpcCallContext, type RpcContribution } from '@steppe/rpc';
 import { AbortScope } from '@steppe/runtime/internal';
 import { Secret } from '@steppe/values';
-import { AgentApi, encodeRelayHead, FORWARDED_FOR, MAX_SHORT_BYTES, type RelayRequest } from './relay-method.js';
+import {
+  AgentApi,
+  encodeRelayHead,
+  FORWARDED_FOR,
+  HELD_BACK,
+  MAX_SHORT_BYTES,
+  type RelayRequest,
+} from './relay-method.js';
 
 interface Api {
   readonly table: RouteTable;
@@ -159,6 +166,8 @@ function callOf(
     hops,
     forwardedFor: headers?.[FORWARDED_FOR]?.slice(0, MAX_ADDRESS_LENGTH),
     forwardedBy: peer?.remoteAddress,
+    // Client agents have no queue, and could get the callers without a token refused.
+    heldBack: peer?.role === 'server' ? Number(headers?.[HELD_BACK]) || 0 : 0,
     get signal(): AbortSignal {
       return signal();
     },

@@ -1,4 +1,5 @@
 import { LRUCache } from '@steppe/values/internal';
+import type { ApiCall } from '../request/api-call.js';
 import type { Sender } from './sender.js';
 
 /** This many abandoned requests indicate a flood. Fewer may come from people who press Ctrl-C, or from a probe. */
@@ -10,6 +11,8 @@ const MAX_SENDERS = 10_000;
 export class Floods {
   /** Counts the abandoned requests by the label of their sender. */
   readonly #abandoned = new Map<string, number>();
+  /** By account, and by the address of the server that holds them back. */
+  readonly #heldBack = new Map<string, Map<string, number>>();
   readonly #untilMs = new LRUCache<string, number>({ max: MAX_SENDERS });
   /** When the last flood expires. It saves the lookup in `#untilMs` while nobody floods. */
   #latestMs = Number.NEGATIVE_INFINITY;
@@ -40,8 +43,20 @@ export class Floods {
     }
   }
 
-  resetAbandoned(): void {
+  noteHeldBack({ account }: Sender, { forwardedBy, heldBack = 0 }: Pick<ApiCall, 'forwardedBy' | 'heldBack'>): void {
+    const byServer = this.#heldBack.get(account) ?? (heldBack > 0 ? new Map<string, number>() : undefined);
+    if (byServer !== undefined && forwardedBy !== undefined)
+      this.#heldBack.set(account, byServer.set(forwardedBy, heldBack));
+  }
+
+  /** The number of the account's requests that wait on other servers, as those have last reported it. */
+  heldBackOf({ account }: Sender): number {
+    return [...(this.#heldBack.get(account)?.values() ?? [])].reduce((sum, count) => sum + count, 0);
+  }
+
+  resetCounts(): void {
     this.#abandoned.clear();
+    this.#heldBack.clear();
   }
 }
 

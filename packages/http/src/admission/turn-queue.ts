@@ -64,13 +64,17 @@ export class TurnQueue<Item extends Queued> {
     for (const { queues } of this.#accounts.values()) for (const { waiting } of queues.values()) yield* waiting;
   }
 
-  /** The waiting request whose turn it is, if there is room for it. */
-  next(limit: number): Item | undefined {
+  /**
+   * The waiting request whose turn it is, if there is room for it.
+   * @param isHeld - whether a request must wait although there is room, given the running requests of its account
+   */
+  next(limit: number, isHeld: (item: Item, running: number) => boolean): Item | undefined {
     for (const account of this.#accounts.values()) {
       if (account.waiting === 0 || !this.#hasRoom(limit, account.running, 0)) continue;
       for (const queue of account.queues.values()) {
         const [oldest] = queue.waiting;
-        if (oldest !== undefined && this.#hasRoom(limit, account.running, queue.running)) return oldest;
+        if (oldest === undefined || isHeld(oldest, account.running)) continue;
+        if (this.#hasRoom(limit, account.running, queue.running)) return oldest;
       }
     }
     return undefined;

@@ -23,6 +23,8 @@ export interface TurnRequest {
 const FOR_STATE: ReadonlySet<unknown> = new Set(['leader', 'only-leader', 'authoritative', 'chosen', 'server']);
 /** A larger reply keeps its turn until it is sent, because sending it may cost more than building it. */
 const LARGE_BYTES = 256 * 1_024;
+/** A follower forwards this many times `concurrent` without counting them, so that its round trips limit nobody. */
+const PASSED_ON_FACTOR = 2;
 
 /** The place of one request at the gate. */
 export class Turn {
@@ -33,6 +35,7 @@ export class Turn {
   readonly followsBody: boolean;
   readonly #lane: WorkLane;
   readonly #work: Work;
+  readonly #isPassedOn: boolean;
 
   static isNeeded({ limits }: WorkGate, { answeredBy }: AnyHttpRoute): boolean {
     return limits.concurrent > 0 && FOR_STATE.has(answeredBy?.kind);
@@ -44,9 +47,18 @@ export class Turn {
     const sender = senderOf(caller, call);
     this.followsBody = hasBody && isBuiltIn && !isForwarded;
     this.#lane = blocks || isRead(route, call.method) ? gate.reads : gate.writes;
-    // A flood is held back where it arrives, so that the leader does not spend its time on refusals.
-    const isCounted = isBuiltIn && !blocks && (!isForwarded || this.#lane.isFlooding(sender));
+    // A flood is held back where it arrives, because reading and refusing it would take all the time of the leader.
+    const mayPass = this.#lane.passedOn < PASSED_ON_FACTOR * gate.limits.concurrent;
+    const isPassedOn = isForwarded && mayPass && !this.#lane.isFlooding(sender);
+    const isCounted = isBuiltIn && !blocks && !isPassedOn;
+    this.#isPassedOn = isBuiltIn && !blocks && isPassedOn;
+    if (this.#isPassedOn) this.#lane.passedOn += 1;
     this.#work = { sender, call, isCounted, isForwarded, sinceMs: 0 };
+  }
+
+  /** The number of the caller's other requests that wait here. */
+  get heldBack(): number {
+    return this.#lane.waitingOf(this.#work.sender);
   }
 
   /** Returns a promise only if the request has to wait. @throws SERVER_BUSY */
@@ -55,6 +67,7 @@ export class Turn {
   }
 
   end(reply: Reply): void {
+    if (this.#isPassedOn) this.#lane.passedOn -= 1;
     const isLarge = reply.kind === 'chunks' || (reply.kind === 'bytes' && reply.body.length > LARGE_BYTES);
     if (isLarge) this.#lane.leaveWhenSent(this.#work);
     else this.#lane.leave(this.#work);

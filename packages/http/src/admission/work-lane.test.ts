@@ -19,6 +19,8 @@ interface Manner {
   readonly hangsMs?: number;
   readonly isCounted?: boolean;
   readonly isForwarded?: boolean;
+  /** How many more requests wait on the server that has forwarded this one. */
+  readonly heldBack?: number;
 }
 
 /** A server that finishes one request every 20 ms, in the order of their start. Senders are `account/address`. */
@@ -33,9 +35,10 @@ class Server {
   mostRunning = 0;
   #freeMs = 0;
 
-  constructor(limits: Partial<WorkLimits> = {}) {
+  constructor(limits: Partial<WorkLimits> = {}, kind: 'read' | 'write' = 'write') {
     this.limits = { ...LIMITS, ...limits };
     this.lane = new WorkLane({
+      kind,
       limits: () => this.limits,
       isTurnOver: () => false,
       nextSlice: () => Promise.resolve(),
@@ -61,7 +64,7 @@ class Server {
 
   async #handle(
     from: string,
-    { patienceMs = Infinity, hangsMs = 0, isCounted = true, isForwarded = false }: Manner,
+    { patienceMs = Infinity, hangsMs = 0, isCounted = true, isForwarded = false, heldBack = 0 }: Manner,
   ): Promise<void> {
     const { clock } = this;
     const [account = '', address = ''] = from.split('/');
@@ -73,7 +76,7 @@ class Server {
     } as AbortSignal;
     const work = {
       sender: { account, address, label: account || address },
-      call: { signal },
+      call: { signal, heldBack, forwardedBy: 'follower' },
       isForwarded,
       isCounted,
       sinceMs: 0,
@@ -217,6 +220,49 @@ describe('a flood', () => {
     await server.clock.advance(21_000);
     expect([server.reported, server.clock.pending]).toEqual([[], 0]);
   });
+});
+
+describe('reads', () => {
+  test('are refused after the longest wait if many wait, even if their sender sends no more', async () => {
+    const server = new Server({}, 'read');
+    server.send('a', { count: 900 });
+    await server.clock.advance(21_000);
+    expect([server.of('a', 'ran').length > 100, server.of('a', 'refused').length > 700]).toEqual([true, true]);
+    expect(longestWait(server.of('a'))).toBeLessThan(3_500);
+  });
+
+  test('are not refused if only a few wait long', async () => {
+    const server = new Server({}, 'read');
+    server.send('a', { count: 8, hangsMs: 4_000 });
+    await server.clock.advance(9_000);
+    expect(server.of('a', 'ran')).toHaveLength(8);
+  });
+});
+
+test.each([
+  ['read', 4],
+  ['write', 8],
+] as const)('a flood runs few %ss at once, and others keep their share', async (kind, most) => {
+  const server = new Server({ concurrent: 32 }, kind);
+  server.flood('a', 10);
+  await server.clock.advance(7_000);
+  server.mostRunning = 0;
+  await server.clock.advance(1_000);
+  expect(server.mostRunning).toBe(most);
+  server.send('b', { count: 16 });
+  await server.clock.advance(10);
+  expect(server.of('b', 'ran')).toHaveLength(16);
+});
+
+test.each([
+  [0, false],
+  [700, true],
+])('with %i more requests on a follower, a queue of 400 is a flood: %p', async (heldBack, isFlood) => {
+  const server = new Server({ queued: 1_000 });
+  server.send('a', { count: 400, heldBack });
+  server.clock.setTicker(COST_MS, () => server.send('a', { heldBack }));
+  await server.clock.advance(5_000);
+  expect(server.reported.length > 0).toBe(isFlood);
 });
 
 test('requests that hang keep nobody else waiting, and their own sender for five seconds', async () => {

@@ -1,6 +1,7 @@
 import type { Clock, Timer } from '@steppe/runtime';
 import { onAbort } from '@steppe/runtime/internal';
 import { apiError } from '../errors/api-error.js';
+import type { ApiCall } from '../request/api-call.js';
 import { AGENT_STOPPING } from '../request/request-signals.js';
 import { Floods } from './floods.js';
 import type { Sender } from './sender.js';
@@ -16,11 +17,12 @@ export interface WorkLimits {
 }
 
 export interface WorkLaneDeps {
+  readonly kind: 'read' | 'write';
   readonly limits: () => WorkLimits;
   /** Whether requests have used up their time in this turn of the event loop. */
   readonly isTurnOver: () => boolean;
   /** Resolves when there is time to start or refuse one request. */
-  readonly nextSlice: (lane: 'queued' | 'long') => Promise<void>;
+  readonly nextSlice: (lane: 'queued' | 'refusal') => Promise<void>;
   /** Starts a measurement. The returned function gives the utilization of the event loop since then, from 0 to 1. */
   readonly measureLoad: () => () => number;
   readonly onRefusal: (sender: Sender) => void;
@@ -29,7 +31,7 @@ export interface WorkLaneDeps {
 
 export interface Work extends Queued {
   /** The signal aborts when the caller has disconnected, or has received the reply. */
-  readonly call: { readonly signal: AbortSignal };
+  readonly call: Pick<ApiCall, 'signal' | 'forwardedBy' | 'heldBack'>;
   readonly isForwarded: boolean;
   /** Whether the request counts against `concurrent` until it ends. Otherwise it only waits for its start. */
   readonly isCounted: boolean;
@@ -45,15 +47,25 @@ const MAX_COUNTED_MS = 5_000;
 const BUSY_UTILIZATION = 0.5;
 /** A wait counts as long from this fraction of `maxWaitMs`. */
 const LONG_WAIT_FRACTION = 1 / 4;
+/**
+ * A flood gets these fractions of `concurrent`. Large lists that share the time would all be late, and large commits
+ * make long turns of the event loop, of which every other request needs several.
+ */
+const FLOODING_FRACTIONS = { read: 1 / 8, write: 1 / 4 };
 /** While requests wait, the lane checks their age and measures the load at this interval. */
 const SWEEP_MS = 250;
+/** Shared, because creating an error takes longer than the rest of a refusal. */
+export const BUSY: Error = apiError('SERVER_BUSY');
 
 /**
- * Admits either the reads or the writes of a server. The requests of a burst wait, however long that takes. Requests
- * are refused only once their sender floods the server: it keeps sending while its requests have waited long, and
- * either its queue is full or its callers give up.
+ * Admits either the reads or the writes of a server. Requests are refused only once their sender floods the server.
+ * The writes of a burst wait, however long that takes: their sender floods only if it keeps sending while they have
+ * waited long, and either its queue is full or its callers give up. Reads can be repeated, so their sender also floods
+ * if many of them wait, and one has waited long.
  */
 export class WorkLane {
+  /** The number of forwarded requests that await their reply without being counted. */
+  passedOn = 0;
   readonly #deps: WorkLaneDeps;
   readonly #queue = new TurnQueue<Work>();
   readonly #floods = new Floods();
@@ -71,8 +83,10 @@ export class WorkLane {
   enter(work: Work): Promise<void> | undefined {
     const queue = this.#queue;
     const { limits, isTurnOver, clock } = this.#deps;
-    if (queue.waiting === 0 && queue.runningCount < limits().concurrent && !isTurnOver()) return this.#start(work);
+    const hasRoom = queue.runningCount < limits().concurrent && !this.#isHeld(work, queue.runningCount);
+    if (queue.waiting === 0 && hasRoom && !isTurnOver()) return this.#start(work);
     work.sinceMs = clock.monotonic();
+    this.#floods.noteHeldBack(work.sender, work.call);
     if (this.#mustRefuse(work.sender, work.sinceMs)) throw this.#refusal(work.sender);
     queue.wait(work);
     this.#startSweeps();
@@ -92,6 +106,11 @@ export class WorkLane {
   leaveWhenSent(work: Work): void {
     if (work.call.signal.aborted) this.leave(work);
     else if (this.#queue.isRunning(work)) onAbort(work.call.signal, () => this.leave(work));
+  }
+
+  /** The number of waiting requests of the sender's account. */
+  waitingOf(sender: Sender): number {
+    return this.#queue.waitingOf(sender);
   }
 
   isFlooding(sender: Sender): boolean {
@@ -114,7 +133,7 @@ export class WorkLane {
   #mustRefuse(sender: Sender, nowMs: number): boolean {
     const { queued, maxWaitMs } = this.#deps.limits();
     const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
-    const isFull = waitedMs > maxWaitMs && this.#queue.waitingOf(sender) >= queued;
+    const isFull = waitedMs > maxWaitMs && this.waitingOf(sender) + this.#floods.heldBackOf(sender) >= queued;
     if (isFull || this.#floods.hasManyAbandoned(sender)) this.noteFlood(sender);
     return waitedMs > maxWaitMs * LONG_WAIT_FRACTION && this.isFlooding(sender);
   }
@@ -122,7 +141,7 @@ export class WorkLane {
   #refusal(sender: Sender): Error {
     this.noteFlood(sender);
     this.#deps.onRefusal(sender);
-    return apiError('SERVER_BUSY');
+    return BUSY;
   }
 
   /** Starts one request in each time slice, so that its CPU time is counted before the next one starts. */
@@ -143,7 +162,14 @@ export class WorkLane {
 
   #next(): Work | undefined {
     const limit = this.#isIdle ? 0 : this.#deps.limits().concurrent;
-    return this.#queue.next(limit || Number.POSITIVE_INFINITY);
+    if (limit === 0) return this.#queue.next(Number.POSITIVE_INFINITY, () => false);
+    return this.#queue.next(limit, (work, running) => this.#isHeld(work, running));
+  }
+
+  /** @param running - the number of running requests of the sender's account */
+  #isHeld({ sender }: Work, running: number): boolean {
+    const { kind, limits } = this.#deps;
+    return running >= limits().concurrent * FLOODING_FRACTIONS[kind] && this.isFlooding(sender);
   }
 
   #endWait(work: Work, refusal?: Error): void {
@@ -151,9 +177,9 @@ export class WorkLane {
     // Refusals are spread over time slices. A thousand in one turn could cost this server, or the follower that passes
     // them on, its lease.
     if (refusal === undefined) work.wake?.();
-    else void this.#deps.nextSlice('long').then(() => work.wake?.(refusal));
+    else void this.#deps.nextSlice('refusal').then(() => work.wake?.(refusal));
     if (this.#queue.waiting > 0) return;
-    this.#floods.resetAbandoned();
+    this.#floods.resetCounts();
     this.#isIdle = false;
     this.#sweeper?.cancel();
     this.#sweeper = undefined;
@@ -165,7 +191,7 @@ export class WorkLane {
     const { clock, limits } = this.#deps;
     if (clock.monotonic() - work.sinceMs > limits().maxWaitMs * LONG_WAIT_FRACTION)
       this.#floods.countAbandoned(work.sender);
-    this.#endWait(work, apiError('SERVER_BUSY'));
+    this.#endWait(work, BUSY);
     return true;
   }
 
@@ -177,7 +203,7 @@ export class WorkLane {
 
   #sweep(): void {
     const nowMs = this.#deps.clock.monotonic();
-    const { maxWaitMs } = this.#deps.limits();
+    const { concurrent, maxWaitMs } = this.#deps.limits();
     this.#floods.decay();
     // A follower that throttles a flood looks idle, although the leader is busy with the forwarded requests.
     this.#isIdle = this.#load() < BUSY_UTILIZATION && ![...this.#queue.running].some(({ isForwarded }) => isForwarded);
@@ -186,8 +212,10 @@ export class WorkLane {
       if (nowMs - work.sinceMs >= MAX_COUNTED_MS) this.#queue.remove(work);
     }
     for (const work of this.#queue.allWaiting()) {
-      if (this.#dropIfAbandoned(work) || nowMs - work.sinceMs <= maxWaitMs) continue;
-      if (this.isFlooding(work.sender)) this.#endWait(work, this.#refusal(work.sender));
+      const waitedMs = nowMs - work.sinceMs;
+      if (waitedMs <= maxWaitMs * LONG_WAIT_FRACTION || this.#dropIfAbandoned(work) || waitedMs <= maxWaitMs) continue;
+      const hasManyReads = this.#deps.kind === 'read' && this.#queue.waitingOf(work.sender) > concurrent;
+      if (hasManyReads || this.isFlooding(work.sender)) this.#endWait(work, this.#refusal(work.sender));
     }
     void this.#admitWaiting();
   }

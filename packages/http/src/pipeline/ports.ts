@@ -31,7 +31,8 @@ export interface RequestAuditor {
 
 /** Forwards a request to another agent. */
 export interface RequestForwarder {
-  forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>): Promise<Reply>;
+  /** @param heldBack - see `ApiCall.heldBack` */
+  forward(call: ApiCall, to: Exclude<Destination, { readonly kind: 'here' }>, heldBack?: number): Promise<Reply>;
 }
 
 /** Keeps requests away from an agent that cannot answer them yet. */

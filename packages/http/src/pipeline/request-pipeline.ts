@@ -139,7 +139,10 @@ export class RequestPipeline {
       whenReady(this.#parseAndAuthorize(route, call, { path: match.parameters, query }, scope), (authorized) =>
         this.#chooseAgent(authorized),
       );
-    return this.#deps.admission?.admit(route)?.then(proceed) ?? proceed();
+    const { admission, work } = this.#deps;
+    const intake = work !== undefined && Turn.isNeeded(work, route) ? work.awaitIntake(call) : undefined;
+    const admit = (): Reply | Promise<Reply> => admission?.admit(route)?.then(proceed) ?? proceed();
+    return intake?.then(admit) ?? admit();
   }
 
   /** Step 1. @throws INVALID_METHOD, or the error of a route whose role this agent lacks */
@@ -186,6 +189,7 @@ export class RequestPipeline {
         common,
         parameters,
         agentId: '',
+        caller,
         noteLogin: audited?.noteLogin,
         noteEnrollment: audited?.noteEnrollment,
       };
@@ -250,8 +254,8 @@ export class RequestPipeline {
     to: Exclude<Destination, { readonly kind: 'here' }>,
     isBlocking: boolean,
   ): Promise<Reply> {
-    const { route, call, request } = authorized;
-    let reply = this.#deps.relay.forward(call, to);
+    const { route, call, request, scope } = authorized;
+    let reply = this.#deps.relay.forward(call, to, scope.turn?.heldBack);
     // A server may learn of a revoked token before the target region does. Client agents have only caches.
     if (isBlocking && this.#options.roles.server) {
       reply = reply.then((received) => whenReady(this.#checkAcl(route, call, request), () => received));
@@ -274,7 +278,7 @@ export class RequestPipeline {
     // Streams have not blocked yet, and their permissions are rechecked while they run.
     if (reply?.kind === 'stream') return handled;
     // One commit can wake thousands of queries, whose replies must not all be sent in one turn of the event loop.
-    await REQUEST_SLICER.next('short');
+    await REQUEST_SLICER.next('short', request.account);
     if (!(await access.isOutdated())) return handled;
     const target = { path: request.path, query: request.query.without('index') };
     // The scope is empty, because the first run has already audited the request and charged its body.

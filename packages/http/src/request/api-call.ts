@@ -47,6 +47,8 @@ export interface ApiCall {
   readonly forwardedFor?: string | undefined;
   /** For a forwarded request, the IP address of the forwarding agent. */
   readonly forwardedBy?: string | undefined;
+  /** For a forwarded request, how many more of the same caller wait on the forwarding agent. */
+  readonly heldBack?: number | undefined;
   /** Aborts when the caller disconnects or the agent stops. */
   readonly signal: AbortSignal;
   /** Reads the complete body; can be called more than once. The first call may set the limit. @throws BODY_TOO_LARGE */

@@ -1,5 +1,6 @@
 import type { Acl, ResolvedCaller } from '@steppe/acl';
 import type { Secret } from '@steppe/values';
+import { senderOf } from '../admission/sender.js';
 import type { AclRule, Requirement } from '../access/acl-rule.js';
 import type { ApiCall, CallerConnection, ForwardedHeader } from './api-call.js';
 import type { BodyLimits } from './body.js';
@@ -23,6 +24,7 @@ interface RequestValues {
   readonly parameters: unknown;
   /** The id that this agent was selected by. */
   readonly agentId: string;
+  readonly caller?: ResolvedCaller | undefined;
   readonly noteLogin?: ((login: AuditedLogin) => void) | undefined;
   readonly noteEnrollment?: ((enrollment: AuditedEnrollment) => void) | undefined;
 }
@@ -68,6 +70,7 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
   /** Lets the permissions and bodies of built-in routes verify that the route declares them. */
   readonly contract?: HandlerContract | undefined;
   readonly #call: ApiCall;
+  readonly #caller: ResolvedCaller | undefined;
   readonly #access: CallerAccess;
   #agentId: string;
   #signal: AbortSignal | undefined;
@@ -82,6 +85,7 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
     this.noteEnrollment = values.noteEnrollment;
     this.#agentId = values.agentId;
     this.#call = call;
+    this.#caller = values.caller;
     this.#access = access;
   }
 
@@ -94,6 +98,11 @@ export class ApiRequest<Parameters = unknown, Checked = unknown> {
   as(agentId: string): this {
     this.#agentId = agentId;
     return this;
+  }
+
+  /** Names those who share the time of a busy agent with this caller: its token, its job, or all without a token. */
+  get account(): string {
+    return senderOf(this.#caller, this.#call).account;
   }
 
   /** Whether the signal has been used and has aborted. */

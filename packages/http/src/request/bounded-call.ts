@@ -63,6 +63,10 @@ export class BoundedCall implements ApiCall {
     return this.#received.token;
   }
 
+  get heldBack(): number | undefined {
+    return this.#received.heldBack;
+  }
+
   get connection(): CallerConnection | undefined {
     return this.#received.connection;
   }

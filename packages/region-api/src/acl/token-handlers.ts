@@ -12,6 +12,7 @@ import {
 import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region/internal';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ACL_ROLES, ACL_TOKENS, creationOrder, listSteps } from '@steppe/state/internal';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -32,6 +33,7 @@ interface TokenHandlersDeps {
 
 const UUID_LENGTH = 36;
 const MALFORMED_ID = 'index error: UUID must be 36 characters';
+const LISTED = ROW_TEXTS.cached(encodeAclTokenStub);
 const BY_CREATION = creationOrder<AclToken>('created');
 
 export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContracts>> {
@@ -51,7 +53,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     const read = await readRows(this.#deps.reads, request, [{ table: ACL_TOKENS, prefix }]);
     const options = { order: BY_CREATION, view: encodeAclTokenStub };
     const page = listSteps(read.value, ACL_TOKENS, { ...list, prefix }, options);
-    return jsonList(request, read, shownAs(page, encodeAclTokenStub));
+    return jsonList(request, read, shownAs(page, LISTED));
   }
 
   async readToken(request: ApiRequest): Promise<Reply> {

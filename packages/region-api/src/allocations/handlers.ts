@@ -13,7 +13,7 @@ import { listQuery } from '../shared/read-options.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { TableList } from '../shared/table-list.js';
 import { inNamespace, listed } from '../shared/watch-targets.js';
-import { encodeAllocationStub, encodeForFilter, fullAllocation, type StubOptions } from './allocation-shapes.js';
+import { allocationStubView, encodeForFilter, fullAllocation, type StubOptions } from './allocation-shapes.js';
 import { includedJobs } from './allocation-targets.js';
 import { READ_ALLOCATION, STOP_ALLOCATION, type ALLOCATIONS_API } from './contract.js';
 import { allocationError } from './errors.js';
@@ -50,7 +50,7 @@ export class AllocationHandlers implements HandlersOf<typeof ALLOCATIONS_API> {
         where: ({ namespace }) => isVisible(namespace),
         view: (row, fields) => encodeForFilter(snapshot, row, fields),
       });
-      return shownAs(page, (row) => encodeAllocationStub(row, parameters));
+      return shownAs(page, allocationStubView(parameters));
     });
   }
 

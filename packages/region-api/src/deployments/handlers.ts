@@ -6,7 +6,7 @@ import type { Deployments, DeploymentWrite } from '@steppe/region';
 import { regionError, type JobAuthor, type StateReads } from '@steppe/region/internal';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, DEPLOYMENTS, jobKey, listSteps } from '@steppe/state/internal';
-import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { allocationStubView } from '../allocations/allocation-shapes.js';
 import { writeAsAuthor } from '../jobs/job-author.js';
 import type { HandlersOf } from '../resource.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
@@ -88,7 +88,7 @@ export class DeploymentHandlers implements HandlersOf<typeof DEPLOYMENTS_API> {
     return this.#allocations.reply(request, { read, parameters: [id] }, () => {
       const all = read.value.find(ALLOCATIONS, 'job', jobKey({ namespace, id: jobId }));
       const own = rowsWhere(all, ({ deploymentId }) => deploymentId === id);
-      return shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+      return shownAs(own, allocationStubView({ taskStates: true, resources: false }));
     });
   }
 

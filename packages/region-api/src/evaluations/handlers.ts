@@ -6,8 +6,9 @@ import { MAX_DELETED, regionError, type EvaluationDeletes, type StateReads } fro
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { EVALUATIONS, type ListOptions, type StateReader, type WatchTarget } from '@steppe/state';
 import { ALLOCATIONS, creationOrder, listSteps } from '@steppe/state/internal';
-import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { allocationStubView } from '../allocations/allocation-shapes.js';
 import type { HandlersOf } from '../resource.js';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 import { rowsWhere, shownAs } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -21,6 +22,7 @@ import { evaluationError } from './errors.js';
 import { encodeEvaluationStub } from './schemas.js';
 import { causeReader, encodeEvaluationFor } from './shown-causes.js';
 
+const LISTED = ROW_TEXTS.cached((row: Evaluation) => EVALUATION_WIRE.encodeSparse(redactEvaluation(row)));
 const ORDER = creationOrder<Evaluation>('created');
 
 interface EvaluationHandlersDeps {
@@ -43,9 +45,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     return this.#list.reply(request, [selected.jobId, selected.status], ({ snapshot, isVisible }) => {
       const list = { ...listQuery(request.common), prefix: request.common.prefix.toLowerCase() };
       const options = { ...listOptions(selected, isVisible), order: ORDER };
-      return shownAs(listSteps(snapshot, EVALUATIONS, list, options), (row) =>
-        EVALUATION_WIRE.encodeSparse(redactEvaluation(row)),
-      );
+      return shownAs(listSteps(snapshot, EVALUATIONS, list, options), LISTED);
     });
   }
 
@@ -111,7 +111,7 @@ export class EvaluationHandlers implements HandlersOf<typeof EVALUATIONS_API> {
     const namespaces = new Set([evaluation ?? [], page.rows].flat().map(({ namespace }) => namespace));
     for (const namespace of namespaces) await READ_EVALUATION.authorize(request, namespace);
     return this.#allocations.reply(request, { read, parameters: [idOf(request)] }, () =>
-      shownAs(page, (each) => encodeAllocationStub(each, { taskStates: true, resources: false })),
+      shownAs(page, allocationStubView({ taskStates: true, resources: false })),
     );
   }
 }

@@ -14,7 +14,7 @@ import {
 import { REQUEST_SLICER, type Steps } from '@steppe/runtime/internal';
 import { EVALUATIONS, type StateReader } from '@steppe/state';
 import { ALLOCATIONS, JOB_SUBMISSIONS, jobVersionKey, SERVICE_INSTANCES } from '@steppe/state/internal';
-import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
+import { allocationStubView } from '../allocations/allocation-shapes.js';
 import { causeReader, encodeEvaluationFor } from '../evaluations/shown-causes.js';
 import { servicesOfJob } from '../services/instances.js';
 import { jsonList } from '../shared/list-reply.js';
@@ -76,7 +76,7 @@ export const jobHandlers = (
       // Allocations of an earlier job with the same id have an older job modify index.
       const isOwn = (each: Allocation): boolean => all || job === undefined || belongsTo(each, job);
       const own = oldestFirst(allocationsOfJob(read.value, key), isOwn);
-      return shownAs(own, (each) => encodeAllocationStub(each, { taskStates: true, resources: false }));
+      return shownAs(own, allocationStubView({ taskStates: true, resources: false }));
     });
   },
 

@@ -1,5 +1,6 @@
 import type { Steps } from '@steppe/runtime/internal';
 import { encodeJson } from '@steppe/values';
+import { CachedItem } from './cached-view.js';
 
 /** An array whose items are built and encoded one by one. It can be read once. */
 class LongArray {
@@ -56,7 +57,7 @@ export class JsonWriter {
 
   /** @param depth - number of arrays and objects around the value */
   item(value: unknown, depth = 1): string {
-    if (!this.#pretty) return encodeJson(value);
+    if (!this.#pretty) return value instanceof CachedItem ? value.encode() : encodeJson(value);
     let [wrapped, opening, closing] = [value, 0, '\n'.length];
     for (let level = 1; level <= depth; level += 1) {
       wrapped = [wrapped];

@@ -11,11 +11,11 @@ const MAX_REPLY_MS = 10 * 60_000;
 /** The body of one reply with a large list. Each chunk is encoded only when the reader has accepted the last one. */
 export class ListReader implements AsyncIterable<Uint8Array> {
   #list: ListChunks | undefined;
-  readonly #options: Pick<SliceOptions, 'signal'>;
+  readonly #options: Omit<SliceOptions, 'lane'>;
   readonly #clock: Clock;
   readonly #expiry = new AbortController();
 
-  constructor(list: ListChunks, options: Pick<SliceOptions, 'signal'>, clock: Clock = new SystemClock()) {
+  constructor(list: ListChunks, options: Omit<SliceOptions, 'lane'>, clock: Clock = new SystemClock()) {
     this.#list = list;
     this.#options = options;
     this.#clock = clock;
@@ -28,14 +28,18 @@ export class ListReader implements AsyncIterable<Uint8Array> {
 
   /** @throws the reason of {@link expired} or of the signal */
   async *[Symbol.asyncIterator](): AsyncGenerator<Uint8Array> {
-    const { signal } = this.#options;
+    const { signal, account = '' } = this.#options;
     const { length } = this.#held();
     const deadlineMs = this.#clock.monotonic() + MAX_REPLY_MS;
     for (let start = 0; start < length; ) {
       // Even a chunk that is ready waits for its turn, because sending it takes time too.
-      await REQUEST_SLICER.next('long');
+      await REQUEST_SLICER.next('long', account);
       signal?.throwIfAborted();
-      const { bytes, end } = await REQUEST_SLICER.run(this.#held().encodeChunkAt(start), { signal, lane: 'long' });
+      const { bytes, end } = await REQUEST_SLICER.run(this.#held().encodeChunkAt(start), {
+        signal,
+        account,
+        lane: 'long',
+      });
       start = end;
       const leftMs = deadlineMs - this.#clock.monotonic();
       if (leftMs <= 0) this.#expire(tooSlow());

@@ -72,6 +72,33 @@ describe('a shared slicer', () => {
     expect(lanes.map((lane) => twoTurns.filter((each) => each === lane).length)).toEqual([4, 4, 68, 52]);
   });
 
+  test('gives each account an equal share, however much work it has', async () => {
+    const fixture = new Fixture();
+    const start = async (account: string, ms: number) =>
+      fixture.slicer.run(fixture.work(ms), { account, lane: 'long' });
+    const flood = Array.from({ length: 50 }, () => start('flood', 20));
+    expect(await start('operator', 20)).toBeLessThan(50);
+    await Promise.all(flood);
+  });
+
+  test.each([
+    [0, 8],
+    [50, 58],
+    [500, 108],
+  ])('after %i ms of other work in a turn, long work gets %i ms', async (otherMs, longMs) => {
+    let [nowMs, workedMs] = [0, 0];
+    const turns: number[] = [];
+    const slicer = new SharedSlicer({ monotonic: () => nowMs }, async () => {
+      turns.push(workedMs);
+      [nowMs, workedMs] = [nowMs + otherMs, 0];
+    });
+    function* work() {
+      for (let left = 500; left > 0; left -= 1) yield void ([nowMs, workedMs] = [nowMs + 1, workedMs + 1]);
+    }
+    await slicer.run(work(), { lane: 'long' });
+    expect(turns[2]).toBe(longMs);
+  });
+
   test('ends work whose signal has aborted, and goes on with the rest', async () => {
     const fixture = new Fixture();
     const gone = fixture.slicer.run(fixture.work(1_000), { signal: AbortSignal.abort(new Error('gone')) });

@@ -6,33 +6,44 @@ import { SystemClock } from './system-clock.js';
 /**
  * Waiting work is queued in lanes, which get equal time. Thus, neither small replies (`short`), event streams (`live`),
  * requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
- * Three lanes get extra time, which also slows down whatever outruns them: `rpc`, because those calls time out; `late`,
- * because that work fails if it falls further behind; and `handshake`, because a TLS handshake may belong to a health
- * probe.
+ * Five lanes get extra time, which also slows down whatever outruns them: `rpc`, because those calls time out; `late`,
+ * because that work fails if it falls further behind; `handshake`, because a TLS handshake may belong to a health
+ * probe; `intake`, because a flood is only recognized once its requests have been read; and `refusal`, because the
+ * callers of a flood would give up before they are refused.
  */
-export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake';
+export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake' | 'intake' | 'refusal';
 
 export interface SliceOptions {
   /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
   readonly signal?: AbortSignal | undefined;
   /** Default: `short` for the first slice, then `long`. */
   readonly lane?: SliceLane;
+  /** Whose work it is. Accounts take turns within a lane, however much work each has. */
+  readonly account?: string;
 }
 
 /** While no work is waiting, new work runs at once for this long in each turn of the event loop. */
 const AT_ONCE_MS = 3;
 /** Time for all waiting work in each turn of the event loop. */
 const TURN_MS = 8;
+/**
+ * Long work gets as much extra time as the rest of the turn has taken, up to this much. With a fixed time, a flood of
+ * writes would starve the lists of others, because it makes the turns long.
+ */
+const MAX_MATCHED_MS = 100;
 /** Time that a lane gets in each turn before it competes with the others. */
 const EXTRA_MS = [
   ['rpc', 24],
   ['late', 32],
   ['handshake', 24],
+  ['intake', 24],
+  ['refusal', 48],
 ] as const;
 const SLICE_MS = 1;
 
 interface Queue {
-  readonly waiting: (() => void)[];
+  /** By account, with the most recently served one last. No list is empty. */
+  readonly waiting: Map<string, (() => void)[]>;
   /** In the current turn. */
   spentMs: number;
 }
@@ -45,13 +56,15 @@ export class SharedSlicer {
   readonly #clock: Pick<Clock, 'monotonic'>;
   readonly #nextTurn: () => Promise<void>;
   readonly #lanes: Readonly<Record<SliceLane, Queue>> = {
-    short: { waiting: [], spentMs: 0 },
-    long: { waiting: [], spentMs: 0 },
-    live: { waiting: [], spentMs: 0 },
-    rpc: { waiting: [], spentMs: 0 },
-    late: { waiting: [], spentMs: 0 },
-    queued: { waiting: [], spentMs: 0 },
-    handshake: { waiting: [], spentMs: 0 },
+    short: { waiting: new Map(), spentMs: 0 },
+    long: { waiting: new Map(), spentMs: 0 },
+    live: { waiting: new Map(), spentMs: 0 },
+    rpc: { waiting: new Map(), spentMs: 0 },
+    late: { waiting: new Map(), spentMs: 0 },
+    queued: { waiting: new Map(), spentMs: 0 },
+    handshake: { waiting: new Map(), spentMs: 0 },
+    intake: { waiting: new Map(), spentMs: 0 },
+    refusal: { waiting: new Map(), spentMs: 0 },
   };
   /** The queues, beginning with those that had the least time in the last turn. */
   readonly #queues = Object.values(this.#lanes);
@@ -75,9 +88,12 @@ export class SharedSlicer {
   }
 
   /** Resolves when it is the caller's turn. What it does until it waits for a timer or I/O counts as its slice. */
-  next(lane: SliceLane): Promise<void> {
+  next(lane: SliceLane, account = ''): Promise<void> {
     if (this.#endMs === undefined) this.#begin(this.#clock.monotonic());
-    return new Promise((resolve) => this.#lanes[lane].waiting.push(resolve));
+    const { waiting } = this.#lanes[lane];
+    const own = waiting.get(account) ?? [];
+    waiting.set(account, own);
+    return new Promise((resolve) => own.push(resolve));
   }
 
   /**
@@ -90,10 +106,10 @@ export class SharedSlicer {
   }
 
   async #runLater<T>(steps: Steps<T>, options: SliceOptions): Promise<T> {
-    await this.next(options.lane ?? 'short');
+    await this.next(options.lane ?? 'short', options.account);
     for (let end = this.#advance(steps); ; end = this.#advance(steps)) {
       if (end !== undefined) return end.value;
-      await this.next(options.lane ?? 'long');
+      await this.next(options.lane ?? 'long', options.account);
       // Throwing into the work runs its `finally` blocks.
       if (options.signal?.aborted === true) steps.throw(options.signal.reason);
     }
@@ -115,20 +131,19 @@ export class SharedSlicer {
 
   async #serve(): Promise<void> {
     do {
+      const leftMs = this.#clock.monotonic();
       await this.#nextTurn();
-      await this.#serveTurn();
+      await this.#serveTurn(leftMs);
       // New work queues up behind the waiting work.
       this.#endMs = Number.NEGATIVE_INFINITY;
     } while (this.#nextQueue() !== undefined);
     this.#endMs = undefined;
   }
 
-  async #serveTurn(): Promise<void> {
-    for (const [lane, ms] of EXTRA_MS) {
-      const queue = this.#lanes[lane];
-      while (queue.waiting.length > 0 && queue.spentMs < ms) await this.#serveSlice(queue);
-      queue.spentMs = 0;
-    }
+  /** @param leftMs - when the slicer last left the event loop to other work */
+  async #serveTurn(leftMs: number): Promise<void> {
+    for (const [lane, ms] of EXTRA_MS) await this.#serveAlone(this.#lanes[lane], ms);
+    await this.#serveAlone(this.#lanes.long, Math.min(MAX_MATCHED_MS, this.#clock.monotonic() - leftMs));
     const endMs = this.#clock.monotonic() + TURN_MS;
     for (
       let queue = this.#nextQueue();
@@ -141,10 +156,18 @@ export class SharedSlicer {
     for (const queue of this.#queues) queue.spentMs = 0;
   }
 
+  async #serveAlone(queue: Queue, ms: number): Promise<void> {
+    while (queue.waiting.size > 0 && queue.spentMs < ms) await this.#serveSlice(queue);
+    queue.spentMs = 0;
+  }
+
   async #serveSlice(queue: Queue): Promise<void> {
     const startMs = this.#clock.monotonic();
     this.#endMs = startMs + SLICE_MS;
-    queue.waiting.shift()?.();
+    const [[account, own] = ['', []]] = queue.waiting;
+    own.shift()?.();
+    queue.waiting.delete(account);
+    if (own.length > 0) queue.waiting.set(account, own);
     await waitForMicrotasks();
     queue.spentMs += this.#clock.monotonic() - startMs;
   }
@@ -153,7 +176,7 @@ export class SharedSlicer {
   #nextQueue(): Queue | undefined {
     let least: Queue | undefined;
     for (const queue of this.#queues) {
-      if (queue.waiting.length > 0 && (least === undefined || queue.spentMs < least.spentMs)) least = queue;
+      if (queue.waiting.size > 0 && (least === undefined || queue.spentMs < least.spentMs)) least = queue;
     }
     return least;
   }
