@@ -99,12 +99,14 @@ export class NodeTransport implements Transport {
     // Proxy agents do not pass an IP address on to TLS.
     const tlsServerName = this.#options.tlsServerName || (proxy && target.options.host) || '';
     const tls = isSecure ? tlsOptions({ ...this.#options, tlsServerName }) : undefined;
+    // Within one machine, compressing takes longer than sending.
+    const encoding = target.isLocal ? {} : { 'Accept-Encoding': 'gzip' };
     const options: RequestOptions = {
       ...target.options,
       ...tls,
       method,
       path: `${target.directory}${path}`,
-      headers: { ...(target.isSocket ? { Host: '127.0.0.1' } : {}), 'Accept-Encoding': 'gzip', ...headers },
+      headers: { ...(target.isSocket ? { Host: '127.0.0.1' } : {}), ...encoding, ...headers },
       ...(httpAuth === '' ? {} : { auth: httpAuth }),
       ...(agent === undefined ? {} : { agent }),
     };

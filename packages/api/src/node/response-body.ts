@@ -3,6 +3,9 @@ import { pipeline } from 'node:stream';
 import { createGunzip } from 'node:zlib';
 import { closing } from '../closing.js';
 
+/** Each chunk costs a round trip to the thread pool. */
+const CHUNK_BYTES = 128 * 1_024;
+
 /** Closes the connection of a body that nobody can read any more, as `fetch` does. */
 const ABANDONED = new FinalizationRegistry<IncomingMessage>((response) => response.destroy());
 
@@ -16,7 +19,8 @@ export function responseBody(response: IncomingMessage): AsyncGenerator<Uint8Arr
 }
 
 async function* readChunks(response: IncomingMessage, connection: Connection): AsyncGenerator<Uint8Array> {
-  const unpacked = response.headers['content-encoding'] === 'gzip' ? createGunzip() : undefined;
+  const unpacked =
+    response.headers['content-encoding'] === 'gzip' ? createGunzip({ chunkSize: CHUNK_BYTES }) : undefined;
   if (unpacked !== undefined) pipeline(response, unpacked, () => undefined);
   try {
     connection.setAwaited(true);

@@ -8,6 +8,8 @@ export interface Target {
   readonly isSecure: boolean;
   /** Whether the address is a unix socket. */
   readonly isSocket: boolean;
+  /** Whether the address is a unix socket or on loopback. */
+  readonly isLocal: boolean;
   readonly options: RequestOptions;
   /** Prefix of every path, for an agent behind a gateway; has no trailing slash. */
   readonly directory: string;
@@ -20,7 +22,15 @@ export interface Target {
 export function targetOf({ address, environment }: Pick<ConnectionOptions, 'address' | 'environment'>): Target {
   if (address.startsWith('unix://')) {
     const options = { socketPath: address.slice('unix://'.length) };
-    return { isSecure: false, isSocket: true, options, directory: '', origin: address, proxy: undefined };
+    return {
+      isSecure: false,
+      isSocket: true,
+      isLocal: true,
+      options,
+      directory: '',
+      origin: address,
+      proxy: undefined,
+    };
   }
   const url = URL.canParse(address) ? new URL(address) : undefined;
   if (url?.protocol !== 'http:' && url?.protocol !== 'https:') {
@@ -31,6 +41,7 @@ export function targetOf({ address, environment }: Pick<ConnectionOptions, 'addr
   return {
     isSecure: url.protocol === 'https:',
     isSocket: false,
+    isLocal: /^(localhost|127\.[\d.]+|\[::1\])$/.test(url.hostname),
     options: { host: url.hostname.replace(/^\[|\]$/g, ''), port: url.port, ...auth },
     directory: url.pathname.replace(/(?<!\/)\/+$/, ''),
     origin: url.origin,

@@ -7,7 +7,8 @@ import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '..
 import { inNamespace } from '../shared/in-namespace.js';
 import { untilInterrupted } from '../shared/until-interrupted.js';
 import { findAlloc, findAllocOfJob } from './alloc-lookup.js';
-import { copyFrames, startPosition, TAIL_FLAGS } from './frame-copy.js';
+import { copyFrames } from './frame-copy.js';
+import { startPosition, TAIL_FLAGS } from './tail.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -29,7 +30,7 @@ export const allocFs = defineCommand({
     if (prefix === undefined || rest.length > 1) {
       throw new UsageError('This command takes one or two arguments: <allocation> [<path>]');
     }
-    const { origin, offset, lines } = startPosition(flags);
+    const start = startPosition(flags);
     const client = createCommandClient({ flags, io });
     const { ID, Namespace } = await (flags.job === undefined
       ? findAlloc(client, prefix)
@@ -43,9 +44,9 @@ export const allocFs = defineCommand({
       io.writeOut(`${fileTable(files, size)}\n`);
     } else {
       const path = '/v1/client/fs/stream/{id}';
-      const range = { ...query, follow: `${flags.f === true}`, origin, offset: `${offset}` };
+      const range = { ...query, follow: `${flags.f === true}` };
       await withErrorPrefix('Error reading file: ', () =>
-        untilInterrupted(io, (signal) => copyFrames(client, { path, query: range, lines, signal }, io)),
+        untilInterrupted(io, (signal) => copyFrames(client, { path, query: range, start, signal }, io)),
       );
     }
     return 0;

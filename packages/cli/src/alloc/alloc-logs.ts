@@ -6,7 +6,8 @@ import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '..
 import { untilInterrupted } from '../shared/until-interrupted.js';
 import { findAlloc, findAllocOfJob, namedTask, taskOf } from './alloc-lookup.js';
 import { isClientTerminal } from './alloc-state.js';
-import { copyFrames, startPosition, TAIL_FLAGS } from './frame-copy.js';
+import { copyFrames } from './frame-copy.js';
+import { startPosition, TAIL_FLAGS } from './tail.js';
 
 const FLAGS = {
   ...CLIENT_FLAGS,
@@ -49,7 +50,7 @@ export const allocLogs = defineCommand({
       throw new UsageError('This command takes one or two arguments: <allocation> [<task>]');
     }
     const named = namedTask(rest[0], flags.task);
-    const { origin, offset, lines } = startPosition(flags);
+    const start = startPosition(flags);
     const client = createCommandClient({ flags, io });
     const alloc = await (flags.job === undefined
       ? findAlloc(client, prefix)
@@ -65,21 +66,14 @@ export const allocLogs = defineCommand({
         : []),
     ];
     const path = '/v1/client/fs/logs/{id}';
-    const common = {
-      id: alloc.ID,
-      namespace: alloc.Namespace,
-      task,
-      follow: `${isFollowing}`,
-      origin,
-      offset: `${offset}`,
-    };
+    const common = { id: alloc.ID, namespace: alloc.Namespace, task, follow: `${isFollowing}` };
     await withErrorPrefix('Error reading logs: ', () =>
       untilInterrupted(io, async (interrupted) => {
         const over = new AbortScope({ signals: [interrupted] });
         const { signal } = over;
         const ending = isFollowing ? { ended: endOf(client, alloc, signal) } : {};
         const copies = outputs.map(({ type, write }) =>
-          copyFrames(client, { path, query: { ...common, type }, lines, signal, write, ...ending }, io),
+          copyFrames(client, { path, query: { ...common, type }, start, signal, write, ...ending }, io),
         );
         await Promise.all(copies).finally(() => over.abort());
       }),

@@ -25,12 +25,18 @@ const FLAGS = {
 
 export const allocStatus = defineCommand({
   flags: FLAGS,
-  takes: '<allocation id or prefix>',
-  help: 'Shows an allocation: its node, the state of its tasks, and their resource usage.',
+  takes: '[<allocation id or prefix>]',
+  help: 'Shows an allocation: its node, the state of its tasks, and their resource usage. Without an ID, -json and -t list all allocations.',
   run: async ({ flags, args, io }) => {
     const [prefix] = args;
-    if (prefix === undefined) throw new UsageError('This command takes one argument: <allocation>');
+    if (prefix === undefined && flags.json !== true && flags.t === undefined)
+      throw new UsageError('This command takes one argument: <allocation>');
     const client = createCommandClient({ flags, io });
+    if (prefix === undefined) {
+      const all = await withErrorPrefix('Error querying allocations: ', () => client.get('/v1/allocations'));
+      io.writeOut(formatted(flags, all) ?? '');
+      return 0;
+    }
     const alloc = await findAlloc(client, prefix);
     await openUiIfRequested({ flags, io }, 'allocations', alloc.ID);
     const other = formatted(flags, alloc);

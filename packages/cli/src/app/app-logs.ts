@@ -1,6 +1,6 @@
 import type { AllocationListStub } from '@steppe/api';
 import { AllocationReleases, processOf, selectLogs } from '@steppe/apps/internal';
-import { startPosition } from '../alloc/frame-copy.js';
+import { startPosition } from '../alloc/tail.js';
 import { formerAllocs, logSources } from '../job/logs/log-sources.js';
 import { LOG_FLAGS, logTypes, showLogs, type Sources } from '../job/logs/show-logs.js';
 import { defineCommand, UsageError } from '../shared/command.js';

@@ -1,3 +1,5 @@
+import { LineSplitter } from '@steppe/runtime/internal';
+
 /** An event of a stream of server-sent events. */
 export interface ServerEvent {
   /** Empty until the server has sent an ID. */
@@ -9,10 +11,9 @@ export interface ServerEvent {
 /** Larger than any log line of an agent, including its event framing. */
 const MAX_EVENT_LENGTH = 8 * 1024 * 1024;
 
-/** Parses server-sent events as specified by the HTML standard. `rest` is the text after the last blank line. */
+/** Parses the server-sent events of an agent, which ends each line with a line feed. */
 export class EventReader {
-  readonly #decoder = new TextDecoder();
-  #pending = '';
+  readonly #lines = new LineSplitter();
   #id = '';
   #event = '';
   #data: string[] = [];
@@ -20,22 +21,18 @@ export class EventReader {
 
   /** @throws an `Error` if an event is too long */
   push(bytes: Uint8Array): readonly ServerEvent[] {
-    this.#pending += this.#decoder.decode(bytes, { stream: true });
     const events: ServerEvent[] = [];
-    // A trailing carriage return may be the first half of a line break.
-    const lines = this.#pending.split(/\r\n|\n|\r(?!$)/);
-    this.#pending = lines.pop() ?? '';
-    for (const line of lines) {
+    for (const line of this.#lines.push(bytes)) {
       const event = this.#parseLine(line);
       if (event !== undefined) events.push(event);
     }
-    if (this.#length + this.#pending.length > MAX_EVENT_LENGTH) throw new Error('an event of the stream is too long');
+    if (this.#length + this.rest.length > MAX_EVENT_LENGTH) throw new Error('an event of the stream is too long');
     return events;
   }
 
   /** The incomplete last line. Agents append the text of a late error to the stream. */
   get rest(): string {
-    return this.#pending;
+    return this.#lines.rest;
   }
 
   #parseLine(line: string): ServerEvent | undefined {
@@ -45,7 +42,7 @@ export class EventReader {
     // A comment, for example a heartbeat.
     if (mark === 0) return undefined;
     const field = mark === -1 ? line : line.slice(0, mark);
-    const value = mark === -1 ? '' : line.slice(mark + 1).replace(/^ /, '');
+    const value = mark === -1 ? '' : line.slice(line[mark + 1] === ' ' ? mark + 2 : mark + 1);
     if (field === 'data') this.#data.push(value);
     else if (field === 'event') this.#event = value;
     else if (field === 'id' && !value.includes('\0')) this.#id = value;

@@ -13,7 +13,7 @@ import { SECRETS_DIR } from '../alloc-fs/secrets-mounts.js';
 import { watchOnce } from '../alloc-fs/watch-once.js';
 import { clientError, taskUnknown, type ClientError } from '../errors.js';
 import { BINARY, detectContentType, SNIFFED_BYTES } from './content-type.js';
-import { eventFrame, readFileFrames, type FileFrame } from './file-frames.js';
+import { eventFrame, READ_BYTES, readFileFrames, type FileFrame } from './file-frames.js';
 import { findLogNumbers } from './log-numbers.js';
 import { LogReader, type LogQuery } from './log-reader.js';
 import { splitByTime, timesPath } from './log-times.js';
@@ -49,7 +49,6 @@ export interface StreamQuery {
 }
 
 const LOGS_PATH = join(SHARED_DIR, 'logs');
-const CHUNK_BYTES = 64 * 1024;
 /** Entries of one directory that are listed. */
 const MAX_ENTRIES = 100_000;
 
@@ -114,7 +113,7 @@ export class AllocFiles {
     return this.#tasks.includes(name);
   }
 
-  /** A file's bytes, in pieces of up to 64 KiB. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND, CLIENT_FILE_RANGE_INVALID */
+  /** A file's bytes, in pieces of up to 256 KiB. @throws CLIENT_FILE_REFUSED, CLIENT_FILE_NOT_FOUND, CLIENT_FILE_RANGE_INVALID */
   async *read(path: string, { offset = 0, limit = Number.MAX_SAFE_INTEGER }: ReadRange = {}): AsyncGenerator<Buffer> {
     assertCount('offset', offset);
     assertCount('limit', limit);
@@ -124,7 +123,9 @@ export class AllocFiles {
       let position = offset;
       const end = offset + limit;
       while (position < end) {
-        const buffer = Buffer.allocUnsafe(Math.min(CHUNK_BYTES, end - position));
+        const buffer = Buffer.allocUnsafe(
+          Math.min(position === offset ? READ_BYTES.first : READ_BYTES.large, end - position),
+        );
         const { bytesRead } = await file.read(buffer, 0, buffer.length, position);
         if (bytesRead === 0) return;
         position += bytesRead;

@@ -29,7 +29,8 @@ interface FileFramesOptions {
   readonly signal: AbortSignal | undefined;
 }
 
-const FRAME_BYTES = 64 * 1024;
+/** A read that has filled its buffer is followed by a large one, because each costs a round trip to the thread pool. */
+export const READ_BYTES = { first: 64 * 1024, large: 256 * 1024 };
 /** How often a followed file is checked for new data, milliseconds. */
 const POLL_MS = 200;
 const NO_DATA = Buffer.alloc(0);
@@ -52,10 +53,11 @@ export async function* readFileFrames(
   { path, position: from, atEnd, signal }: FileFramesOptions,
   { clock }: { readonly clock: Clock },
 ): AsyncGenerator<FileFrame, number> {
-  let position = from;
+  let [position, length] = [from, READ_BYTES.first];
   for (let isLast = false; !isOver(signal); ) {
-    const buffer = Buffer.allocUnsafe(FRAME_BYTES);
-    const { bytesRead } = await file.read(buffer, 0, FRAME_BYTES, position);
+    const buffer = Buffer.allocUnsafe(length);
+    const { bytesRead } = await file.read(buffer, 0, length, position);
+    length = bytesRead === length ? READ_BYTES.large : READ_BYTES.first;
     if (bytesRead > 0) {
       yield { file: path, offset: position, data: buffer.subarray(0, bytesRead), fileEvent: '' };
       position += bytesRead;

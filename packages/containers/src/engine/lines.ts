@@ -1,4 +1,5 @@
 import { tryDecodeJson } from '@steppe/domain/decoding/internal';
+import { LineSplitter } from '@steppe/runtime/internal';
 import type { Readable } from 'node:stream';
 import * as v from 'valibot';
 
@@ -10,18 +11,12 @@ export async function* readJsonLines(
   stream: Readable,
   { signal, onError }: { readonly signal: AbortSignal; readonly onError: (error: unknown) => Error },
 ): AsyncGenerator<unknown, void> {
-  const decoder = new TextDecoder();
-  let rest = '';
+  const lines = new LineSplitter();
   const parse = (line: string): readonly unknown[] => (line.trim() === '' ? [] : [tryDecodeJson(v.unknown(), line)]);
   try {
-    for await (const chunk of stream) {
-      rest += decoder.decode(Buffer.from(chunk), { stream: true });
-      const lines = rest.split('\n');
-      rest = lines.pop() ?? '';
-      for (const line of lines) yield* parse(line);
-    }
+    for await (const chunk of stream) for (const line of lines.push(Buffer.from(chunk))) yield* parse(line);
   } catch (error) {
     throw signal.aborted ? signal.reason : onError(error);
   }
-  yield* parse(rest);
+  yield* parse(lines.takeRest({ isEnd: true }));
 }

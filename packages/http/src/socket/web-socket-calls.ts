@@ -1,5 +1,6 @@
 import { JSON_OBJECT, tryDecodeJson } from '@steppe/domain/decoding/internal';
 import type { Clock } from '@steppe/runtime';
+import { LineSplitter } from '@steppe/runtime/internal';
 import { errorMessage, Secret } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
@@ -199,14 +200,8 @@ function callOf(
 
 /** Sends each line as a message, with backpressure. */
 async function sendLines(client: WebSocket, body: AsyncIterable<Uint8Array>): Promise<void> {
-  let rest = Buffer.alloc(0);
-  for await (const chunk of body) {
-    rest = Buffer.concat([rest, chunk]);
-    for (let end = rest.indexOf('\n'); end !== -1; end = rest.indexOf('\n')) {
-      await send(client, rest.subarray(0, end).toString('utf8'));
-      rest = rest.subarray(end + 1);
-    }
-  }
+  const lines = new LineSplitter();
+  for await (const chunk of body) for (const line of lines.push(chunk)) await send(client, line);
 }
 
 const send = (client: WebSocket, text: string): Promise<void> =>

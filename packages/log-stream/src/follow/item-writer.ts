@@ -32,9 +32,9 @@ export function createItemWriter(
       return framedItems(encoding === 'plain', json, deps);
     case 'events':
       deps.out.write(Buffer.from(RETRY));
-      return textItems(eventOf, ':\n\n', deps);
+      return textItems((items) => Buffer.from(items.map(eventOf).join('')), ':\n\n', deps);
     case 'ndjson':
-      return textItems(objectOf, '{}\n', deps);
+      return textItems((items) => Buffer.concat(items.map(objectOf)), '{}\n', deps);
   }
 }
 
@@ -49,18 +49,19 @@ const gapObject = (gap: FeedGap): string => `{"@gap":${gapJson(gap)}}\n`;
 const objectOf = (item: FeedItem): Uint8Array => (item.kind === 'line' ? item.line : Buffer.from(gapObject(item)));
 
 /** Every line ending of event streams. Each could end a field, so log text is split at all of them. */
-const LINE_ENDS = /\r\n|\r|\n/;
+const LINE_ENDS = /\r\n|\r|\n/g;
+const DECODER = new TextDecoder('utf-8', { ignoreBOM: true });
 
-function eventOf(item: FeedItem): Uint8Array {
-  if (item.kind === 'gap') return Buffer.from(`id: ${item.to}\nevent: gap\ndata: ${gapJson(item)}\n\n`);
-  const text = Buffer.from(item.line.buffer, item.line.byteOffset, item.line.byteLength).toString().replace(/\n$/, '');
-  const data = text.split(LINE_ENDS).map((line) => `data: ${line}\n`);
-  return Buffer.from(`id: ${item.sequence}\n${data.join('')}\n`);
+function eventOf(item: FeedItem): string {
+  if (item.kind === 'gap') return `id: ${item.to}\nevent: gap\ndata: ${gapJson(item)}\n\n`;
+  const line = DECODER.decode(item.line);
+  const text = line.endsWith('\n') ? line.slice(0, -1) : line;
+  return `id: ${item.sequence}\ndata: ${text.replaceAll(LINE_ENDS, '\ndata: ')}\n\n`;
 }
 
 /** Writes items as complete texts immediately, with a heartbeat every second. */
 function textItems(
-  textOf: (item: FeedItem) => Uint8Array,
+  encode: (items: readonly FeedItem[]) => Uint8Array,
   heartbeat: string,
   { clock, out }: FrameWriterDeps,
 ): ItemWriter {
@@ -68,7 +69,7 @@ function textItems(
   return {
     write: async (items) => {
       await out.gate.passed();
-      out.write(Buffer.concat(items.map(textOf)));
+      out.write(encode(items));
       await out.gate.passed();
     },
     end: () => out.gate.passed(),

@@ -1,3 +1,4 @@
+import { ObjectSplitter } from '@steppe/values/text/internal';
 import { logStreamError } from '../errors.js';
 import type { StreamFrame } from './frame.js';
 
@@ -6,12 +7,11 @@ import type { StreamFrame } from './frame.js';
  * of each object by its braces, and accepts whitespace between objects and any order of keys.
  */
 export class FrameReader {
-  readonly #decoder = new TextDecoder();
+  readonly #splitter = new ObjectSplitter();
   readonly #maxFrameLength: number;
-  #pending = '';
 
   /**
-   * @param options - `maxFrameLength`: maximum length of a frame in characters; default 1 Mi, because the remote side is
+   * @param options - `maxFrameLength`: maximum length of a frame in bytes; default 1 MiB, because the remote side is
    * not trusted
    */
   constructor({ maxFrameLength = 1_048_576 }: { readonly maxFrameLength?: number } = {}) {
@@ -24,26 +24,16 @@ export class FrameReader {
    * before it are returned first, and the next call of this method or {@link end} throws
    */
   push(bytes: Uint8Array): StreamFrame[] {
-    this.#pending += this.#decoder.decode(bytes, { stream: true });
-    const frames: StreamFrame[] = [];
-    for (;;) {
-      this.#pending = this.#pending.trimStart();
-      if (this.#pending !== '' && !this.#pending.startsWith('{')) {
-        if (frames.length > 0) return frames;
-        throw this.#invalid(this.#pending);
-      }
-      const end = objectEnd(this.#pending);
-      if (end === undefined) break;
-      frames.push(this.#parse(this.#pending.slice(0, end)));
-      this.#pending = this.#pending.slice(end);
-    }
-    if (this.#pending.length > this.#maxFrameLength) throw this.#invalid(this.#pending);
+    const splitter = this.#splitter;
+    const frames = splitter.push(bytes).map((text) => this.#parse(text));
+    const isInvalid = splitter.restLength > this.#maxFrameLength || (splitter.isForeign && frames.length === 0);
+    if (isInvalid) throw this.#invalid(splitter.rest);
     return frames;
   }
 
   /** Marks the end of the body. @throws STREAM_FRAME_INVALID if it ended within a frame */
   end(): void {
-    if (this.#pending.trim() !== '') throw this.#invalid(this.#pending);
+    if (this.#splitter.restLength > 0) throw this.#invalid(this.#splitter.rest);
   }
 
   #parse(text: string): StreamFrame {
@@ -70,23 +60,4 @@ export class FrameReader {
     const excerpt = text.slice(0, 200);
     return logStreamError({ code: 'STREAM_FRAME_INVALID', text: excerpt }, `invalid stream frame: ${excerpt}`);
   }
-}
-
-/** The end of the object at the start of `text`; `undefined` if it is incomplete. */
-function objectEnd(text: string): number | undefined {
-  let depth = 0;
-  let inString = false;
-  for (let i = 0; i < text.length; i += 1) {
-    const char = text[i];
-    if (inString) {
-      if (char === '\\') i += 1;
-      else if (char === '"') inString = false;
-    } else if (char === '"') inString = true;
-    else if (char === '{') depth += 1;
-    else if (char === '}') {
-      depth -= 1;
-      if (depth === 0) return i + 1;
-    }
-  }
-  return undefined;
 }

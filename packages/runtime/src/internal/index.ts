@@ -93,3 +93,4 @@ export type {
 } from '../tar/archive-entry.js';
 export { readTarEntries } from '../tar/tar-entries.js';
 export { encodeTarHeader, TAR_END, tarPadding } from '../tar/encode-tar.js';
+export { LineSplitter } from '../streams/line-splitter.js';

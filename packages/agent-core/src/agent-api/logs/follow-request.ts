@@ -1,4 +1,4 @@
-import { stream, type ApiRequest, type Reply } from '@steppe/http';
+import type { ApiRequest, Reply } from '@steppe/http';
 import { FollowStream, type FeedDeps } from '@steppe/log-stream';
 import {
   acceptedEncoding,
@@ -10,6 +10,7 @@ import {
 import type { LogLevel } from '@steppe/runtime';
 import { agentError } from '../../routes/errors.js';
 import { invalidOption } from './follow-options.js';
+import { pacedStream } from './paced-stream.js';
 
 interface Parameters extends FollowParameters {
   readonly level: LogLevel;
@@ -34,5 +35,5 @@ export function followReply(request: ApiRequest<Parameters>, deps: FeedDeps): Re
   if (wantsPast && deps.history === undefined) throw agentError('LOG_RING_DISABLED');
   const encoding = accepted ?? (parameters.plain ? 'plain' : 'frames');
   const log = new FollowStream({ ...records, level, json, location, encoding }, deps);
-  return stream(CONTENT_TYPES[encoding], (sink, options) => log.run(sink, options));
+  return pacedStream(CONTENT_TYPES[encoding], (sink, options) => log.run(sink, options));
 }

@@ -1,4 +1,4 @@
-import { json, stream, type ApiRequest, type Reply } from '@steppe/http';
+import { json, type ApiRequest, type Reply } from '@steppe/http';
 import type { StreamSlots } from '@steppe/http/internal';
 import { MonitorStream, type LogExporter, type LogHub, type LogStream } from '@steppe/log-stream';
 import type { Clock, Logger, LogLevel } from '@steppe/runtime';
@@ -10,6 +10,7 @@ import type { parseFollow } from './follow-options.js';
 import { followReply } from './follow-request.js';
 import { CHANGE_BODY } from './level-change.js';
 import type { parseExport, parseMonitor } from './log-options.js';
+import { pacedStream } from './paced-stream.js';
 
 interface LogHandlersDeps {
   readonly log: LogStream;
@@ -34,14 +35,14 @@ export class LogHandlers implements HandlersOf<typeof LOGS_API> {
     if (follow !== undefined) return follow;
     const { level, json: isJson, plain, location } = request.parameters;
     const monitor = new MonitorStream({ level, json: isJson, plain, location }, { hub, clock });
-    return stream(contentType(plain), (sink, options) => monitor.run(sink, options));
+    return pacedStream(contentType(plain), (sink, options) => monitor.run(sink, options));
   }
 
   async export(request: ApiRequest<ReturnType<typeof parseExport>>): Promise<Reply> {
     const { source, request: wanted, plain } = request.parameters;
     await this.#deps.slots.take(request);
     const log = await this.#deps.exporter.open(source, wanted, { signal: request.signal });
-    return stream(contentType(plain), (sink, options) => log.run(sink, { ...options, plain }));
+    return pacedStream(contentType(plain), (sink, options) => log.run(sink, { ...options, plain }));
   }
 
   readLevels(): Reply {

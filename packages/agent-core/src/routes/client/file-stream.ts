@@ -1,6 +1,7 @@
 import type { FileFrame } from '@steppe/client';
 import { stream, type ByteSink, type Reply } from '@steppe/http';
 import type { Clock } from '@steppe/runtime';
+import { reclaimBuffers } from '@steppe/runtime/internal';
 import { encodeJson } from '@steppe/values';
 
 /** Interval of heartbeats to a waiting reader, milliseconds. */
@@ -51,13 +52,19 @@ async function* encodeFrames(frames: AsyncIterable<FileFrame>): AsyncGenerator<U
   for await (const { file, offset, data, fileEvent, timeMs } of frames) {
     const event = fileEvent === '' ? {} : { FileEvent: fileEvent };
     const time = timeMs === undefined ? {} : { Time: new Date(timeMs).toISOString().replace('.000', '') };
-    yield Buffer.from(encodeJson({ Data: data, File: file, ...event, Offset: offset, ...time }));
+    const rest = Buffer.from(`",${encodeJson({ File: file, ...event, Offset: offset, ...time }).slice(1)}`);
+    // Base64 needs no escapes and is ASCII, so it is written without a pass of the JSON or UTF-8 encoder.
+    const start = `{"Data":"${data.toString('base64')}`;
+    const frame = Buffer.allocUnsafe(start.length + rest.length);
+    frame.set(rest, frame.write(start, 'latin1'));
+    yield frame;
   }
 }
 
 async function pump(chunks: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
   for await (const chunk of chunks) {
     if (signal.aborted) return;
+    reclaimBuffers(chunk.length);
     if (!sink.write(chunk)) await waitForDrain(sink, signal);
   }
 }

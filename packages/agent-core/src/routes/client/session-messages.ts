@@ -1,4 +1,5 @@
 import type { ByteSink } from '@steppe/http';
+import { LineSplitter } from '@steppe/runtime/internal';
 
 /** That of a WebSocket message. A plain request with the header `Upgrade` has no limit of its own. */
 const MAX_MESSAGE_LENGTH = 1_024 * 1_024;
@@ -11,12 +12,10 @@ export async function writeMessage(sink: ByteSink, message: object): Promise<voi
 
 /** The messages of the caller, which are the lines of the request's body. */
 export async function* readMessages(input: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let rest = '';
+  const splitter = new LineSplitter();
   for await (const chunk of input) {
-    const lines = Buffer.from(chunk).toString('utf8').split('\n');
-    lines[0] = rest + (lines[0] ?? '');
-    if (lines[0].length > MAX_MESSAGE_LENGTH) throw new Error('a message is larger than 1 MiB');
-    rest = lines.pop() ?? '';
+    const lines = splitter.push(chunk);
+    if ((lines[0] ?? splitter.rest).length > MAX_MESSAGE_LENGTH) throw new Error('a message is larger than 1 MiB');
     yield* lines.filter((line) => line !== '');
   }
 }

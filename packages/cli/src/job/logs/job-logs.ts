@@ -2,7 +2,7 @@ import type { AllocationListStub, Job } from '@steppe/api';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { namedTask } from '../../alloc/alloc-lookup.js';
-import { startPosition } from '../../alloc/frame-copy.js';
+import { startPosition } from '../../alloc/tail.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../../shared/command.js';
 import { selectGroups } from '../job-groups.js';
 import { findJob, requireJobId } from '../job-lookup.js';

@@ -4,7 +4,7 @@ import { abortable, AbortScope } from '@steppe/runtime/internal';
 import type { FlagTable, FlagValues } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { keepWatching } from '#workstation';
-import { TAIL_FLAGS, type StartPosition } from '../../alloc/frame-copy.js';
+import { TAIL_FLAGS, type StartPosition } from '../../alloc/tail.js';
 import { wantsColour } from '../../format/level-colours.js';
 import type { CliIo } from '../../shared/cli-io.js';
 import type { CLIENT_FLAGS } from '../../shared/command.js';

@@ -4,7 +4,7 @@ import type { StreamFrame } from '@steppe/log-stream';
 import type { Clock } from '@steppe/runtime';
 import { AbortScope, backoffMs, onAbort, retry, WakeableSleep } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import { LineTail, MAX_TAIL_BYTES, type StartPosition } from '../../alloc/frame-copy.js';
+import { Tail, TAIL_IS_CUT, type StartPosition } from '../../alloc/tail.js';
 import type { LogChanges } from './log-changes.js';
 import type { LogOutput } from './log-output.js';
 import { LogPosition } from './log-position.js';
@@ -167,33 +167,22 @@ export class TaskLog {
   }
 
   /** Prints nothing before it has the whole tail, so that it can be repeated. */
-  async #readTail(start: StartPosition): Promise<void> {
-    // The offset 0 stands for the whole newest file.
-    const offset = Math.max(1, start.offset);
+  async #readTail({ offset, lines }: StartPosition): Promise<void> {
+    const { output } = this.#deps;
     const position = new LogPosition();
-    const parts: Pick<StreamFrame, 'data' | 'timeMs'>[] = [];
-    let size = 0;
+    const tail = new Tail(offset, lines);
     await this.#read({ origin: 'end', offset }, async (frames) => {
       for await (const frame of frames) {
-        parts.push({ ...frame, data: position.advance(frame).bytes });
-        size += frame.data.length;
-        if (size > offset) break;
+        tail.push({ ...frame, data: position.advance(frame).bytes });
+        if (tail.isFull) break;
       }
     });
-    const tail = new LineTail(start.lines ?? Infinity);
-    const all = Buffer.concat(parts.map(({ data }) => data));
-    tail.push(all);
-    const bytes = tail.open();
-    const isCut = start.lines !== undefined && bytes.length === size && size >= offset;
-    if (isCut && offset < MAX_TAIL_BYTES)
-      return this.#readTail({ ...start, offset: Math.min(8 * offset, MAX_TAIL_BYTES) });
+    const { parts, earlier, isCut } = tail.lastLines();
+    if (earlier !== undefined) return this.#readTail(earlier);
     this.#position = position;
     this.#tail = undefined;
-    let skipped = all.length - bytes.length;
-    for (const { data, timeMs } of parts) {
-      if (skipped < data.length) await this.#deps.output.write(data.subarray(skipped), timeMs);
-      skipped = Math.max(0, skipped - data.length);
-    }
+    if (isCut) output.notify(TAIL_IS_CUT);
+    for (const { data, timeMs } of parts) await output.write(data, timeMs);
   }
 
   #read<T>(range: object, consume: (frames: AsyncIterable<StreamFrame>) => Promise<T>): Promise<T> {

@@ -1,4 +1,4 @@
-import { StringDecoder } from 'node:string_decoder';
+import { LineSplitter } from '@steppe/runtime/internal';
 import { compareBytes, encodeJson, errorMessage } from '@steppe/values';
 import { escapeHtml } from '@steppe/values/internal';
 import { createHash } from 'node:crypto';
@@ -133,8 +133,7 @@ ${problems.join('\n')}
 class RedactedTextFile {
   readonly #handle: FileHandle;
   readonly #clean: (text: string) => string;
-  readonly #decoder = new StringDecoder('utf8');
-  #rest = '';
+  readonly #lines = new LineSplitter();
 
   constructor(handle: FileHandle, clean: (text: string) => string) {
     this.#handle = handle;
@@ -142,16 +141,13 @@ class RedactedTextFile {
   }
 
   async write(bytes: Uint8Array): Promise<void> {
-    this.#rest += this.#decoder.write(bytes);
-    const end = this.#rest.length > MAX_LINE ? this.#rest.length : this.#rest.lastIndexOf('\n') + 1;
-    if (end === 0) return;
-    const lines = this.#rest.slice(0, end);
-    this.#rest = this.#rest.slice(end);
-    await this.#handle.write(this.#clean(lines));
+    let lines = this.#lines.complete(bytes);
+    if (this.#lines.rest.length > MAX_LINE) lines += this.#lines.takeRest({ isEnd: false });
+    if (lines !== '') await this.#handle.write(this.#clean(lines));
   }
 
   async close(): Promise<void> {
-    const rest = this.#rest + this.#decoder.end();
+    const rest = this.#lines.takeRest({ isEnd: true });
     if (rest !== '') await this.#handle.write(this.#clean(rest));
     await this.#handle.close();
   }

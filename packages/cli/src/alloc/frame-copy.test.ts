@@ -1,0 +1,56 @@
+import { expect, test } from '@jest/globals';
+import type { ApiClient } from '@steppe/api';
+import { encodeFrame } from '@steppe/log-stream/internal';
+import fc from 'fast-check';
+import type { CliIo } from '../shared/cli-io.js';
+import { copyFrames } from './frame-copy.js';
+import { startPosition, Tail } from './tail.js';
+
+/** Prints the last lines of a file through a fake agent. A file that is followed then grows by `later`. */
+async function tail(file: string, n: number, { frameBytes = 65_536, later = '' } = {}) {
+  const [content, printed] = [Buffer.from(file), [] as Uint8Array[]];
+  let readBytes = 0;
+  async function* frames(offset: number) {
+    for (let at = Math.max(0, content.length - offset); at < content.length; at += frameBytes) {
+      const data = content.subarray(at, at + frameBytes);
+      readBytes += data.length;
+      yield encodeFrame({ data, fileEvent: '', offset: 0 });
+    }
+    if (later !== '') yield encodeFrame({ data: Buffer.from(later), fileEvent: '', offset: 0 });
+  }
+  const client = { download: async (_: string, { offset }: { offset: number }) => ({ body: frames(offset) }) };
+  const io = { writeOut: (bytes: Uint8Array) => printed.push(bytes), written: async () => undefined };
+  const start = startPosition({ n });
+  const copy = { path: '', query: {}, start, signal: new AbortController().signal };
+  await copyFrames(client as unknown as ApiClient, copy, io as unknown as CliIo);
+  return { text: Buffer.concat(printed).toString(), readBytes };
+}
+
+test('prints the last lines, however long they are', async () => {
+  const line = fc.oneof(fc.nat(3), fc.nat(3_000)).map((length) => 'x'.repeat(length));
+  const sizes = fc.tuple(fc.nat(12), fc.integer({ min: 50, max: 5_000 }));
+  await fc.assert(
+    fc.asyncProperty(fc.array(line), sizes, async (lines, [n, frameBytes]) => {
+      const file = lines.join('\n');
+      const all = file.match(/.*\n|.+/g) ?? [];
+      expect((await tail(file, n, { frameBytes })).text).toBe(all.slice(Math.max(0, all.length - n)).join(''));
+    }),
+  );
+});
+
+test.each([20, 100, 2_000])('reads little more than it prints, with lines of %i bytes', async (length) => {
+  const { text, readBytes } = await tail(`${'x'.repeat(length - 1)}\n`.repeat(15_000), 10_000);
+  expect(text).toHaveLength(10_000 * length);
+  expect(readBytes).toBeLessThan(1.15 * text.length + 65_536);
+});
+
+test('loses nothing of what a busy task writes right after the tail', async () => {
+  const { text } = await tail('old\n'.repeat(1_000), 1, { later: 'a\nb\nc\n' });
+  expect(text).toBe('old\na\nb\nc\n');
+});
+
+test('says when the lines exceed the limit', () => {
+  const largest = new Tail(64 * 2 ** 20, 2);
+  largest.push({ data: Buffer.alloc(64 * 2 ** 20) });
+  expect(largest.lastLines()).toMatchObject({ isCut: true, earlier: undefined });
+});
