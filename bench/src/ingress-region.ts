@@ -41,6 +41,8 @@ async function addApp(server: BuiltAgent, name: string): Promise<readonly Instan
     const Checks = [{ Type: 'http', Path: '/health', Interval: 2e9, Timeout: 2e9 }];
     return {
       Name: `web${at}`,
+      // This process listens on the port, so the node would refuse to make it private.
+      Meta: { steppe_private_ports: '' },
       EphemeralDisk: { SizeMB: 101 },
       Networks: [{ ReservedPorts: [{ Label: 'http', Value: port }] }],
       Services: [{ Name: name, Provider: 'nomad', PortLabel: 'http', Tags, Checks }],

@@ -1,4 +1,5 @@
-// Measures how long an instance gets requests after its check has failed, also beside full namespaces, and what idle WebSockets cost.
+// Measures how long an instance gets requests after its check has failed and how many requests a deployment fails, also beside
+// full namespaces, and what idle WebSockets cost.
 import type { BuiltAgent } from '@steppe/test/kit';
 import { eventually, freePort, Program, programOnPath } from '@steppe/testing';
 import { once } from 'node:events';
@@ -9,6 +10,7 @@ import type { Duplex } from 'node:stream';
 import { setTimeout as pause } from 'node:timers/promises';
 import { createSecureContext } from 'node:tls';
 import { addFullNamespaces } from './full-shares.js';
+import { measureDeployment } from './ingress-bystander.js';
 import { HOST, IngressRegion, type Instance } from './ingress-region.js';
 import { processTree } from './process-tree.js';
 import { median, table } from './statistics.js';
@@ -108,6 +110,7 @@ export async function run(): Promise<string> {
       { runner: [] },
     );
     const rows: string[][] = [];
+    const deployments: string[][] = [];
     const addRow = async (name: string): Promise<void> => {
       const rounds: (readonly number[])[] = [];
       for (const first of instances.slice(0, 1))
@@ -118,6 +121,7 @@ export async function run(): Promise<string> {
         ...times.flatMap((all) => [median(all), Math.max(...all)]).map((ms) => `${ms.toFixed(0)} ms`),
         ...['RssAnon', 'VmHWM'].map((field) => readSize(worker, 'controller', field)),
       ]);
+      deployments.push([name, ...(await measureDeployment(server))]);
     };
     for (const apps of [10, 100]) {
       await region.fill(apps);
@@ -129,6 +133,7 @@ export async function run(): Promise<string> {
     await requireNoRestart(server);
     return [
       table(['Apps', 'ingress', 'its slowest', 'Traefik alone', 'the slowest of that', 'controller', 'its peak'], rows),
+      table(['A deployment beside', 'requests', 'failed', 'duration'], deployments),
       sockets,
       `${NOTE} ${filling} The baseline does not watch them. The peak includes mapped files.`,
     ].join('\n\n');

@@ -54,6 +54,7 @@ export async function rpcSamples({
     'Alloc.AcquireRestartSlot': { ...proof, allocId },
     'Alloc.RenewRestartSlot': { ...proof, allocId },
     'Alloc.ReleaseRestartSlot': { ...proof, allocId },
+    'Alloc.AwaitIngress': { ...proof, allocId, kept: ['instance'] },
     'Disk.GetDemands': { ...proof, ids: [allocId] },
     'Disk.Read': { ...proof, allocId, predecessorId: victimAllocId, minIndex: 0 },
     'Upload.Read': { ...proof, allocId, digest: `sha256:${'0'.repeat(64)}`, minIndex: 0 },

@@ -11,6 +11,7 @@ import {
   ReverseServers,
   RpcClient,
 } from '@steppe/rpc/di';
+import { ingressEndpoints } from '../client/ingress-endpoints.js';
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
 import { csiEndpoints, rpcCsiLink } from '../client/rpc-csi-link.js';
 import { rpcUploadLink } from '../client/rpc-upload-link.js';
@@ -36,6 +37,9 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
   );
   provide(bind(CsiLink), { rpc: RpcClient }, ({ rpc }) => rpcCsiLink(rpc));
   provide(bind(ReverseRpcContribution), { csi: optional(CsiService) }, ({ csi }) => csiEndpoints(csi));
+  bind(ReverseRpcContribution).toDynamicValue((context) =>
+    ingressEndpoints(() => context.get(ClientRuntime), context.get(Clock)),
+  );
   bind(UploadLink).toDynamicValue((context) => rpcUploadLink(context.get(RpcClient), () => context.get(ClientRuntime)));
   provide(
     bind(AllocLink),

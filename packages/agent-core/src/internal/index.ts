@@ -84,6 +84,7 @@ export { UsageReporter } from '../client/usage-reporter.js';
 export { encodeUsageHistory, USAGE_HISTORY } from '../routes/schemas/usage-history.js';
 export { NodeReportUsage } from '../rpc/usage-methods.js';
 export { UploadRead } from '../rpc/upload-methods.js';
+export { AllocAwaitIngress, IngressGetAppliedIndex, unlessUnknown } from '../rpc/ingress-methods.js';
 export { CsiCallNode, CsiClaimVolume } from '../rpc/csi-methods.js';
 export { InstalledVersion } from '../identity/installed-version.js';
 export { progressCheck } from '../health/progress-check.js';

@@ -1,4 +1,5 @@
 import type { AssignedAllocation, NodeRegistration, Task } from '@steppe/domain';
+import { hasRoutedService } from '@steppe/domain/internal';
 import type { Clock, Logger, Random } from '@steppe/runtime';
 import { reservedName } from '@steppe/values/internal';
 import type { AllocationHook, AllocHookContext, ServicesHealth } from '../hooks/allocation-hook.js';
@@ -12,6 +13,7 @@ import { validationHook, type ValidationHookDeps } from '../hooks/validation-hoo
 import type { TextReader } from '../host/text-reader.js';
 import { privatePortsHook } from '../networks/private/private-ports-hook.js';
 import type { PrivatePorts } from '../networks/private/private-ports.js';
+import { IngressDelay, type IngressDelayDeps } from '../ingress/ingress-delay.js';
 import { RollingRestart, type RollingRestartDeps } from '../restarts/rolling-restart.js';
 import { Redaction } from '../task/redaction.js';
 import type { RecoveryFallbacks } from '../task/task-recovery.js';
@@ -24,7 +26,7 @@ import { restartPolicyOf, restartsOnSuccess } from '../task/task-lifecycle.js';
 import { groupOf, TaskStarts } from './task-starts.js';
 
 /** The parts of the node that every allocation uses. */
-export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps {
+export interface NodeDeps extends RecoveryFallbacks, ValidationHookDeps, Pick<IngressDelayDeps, 'awaitIngress'> {
   /** Contributed hooks, in order; default: none. */
   readonly hooks?: readonly AllocationHook[];
   readonly directories: AllocDirs;
@@ -74,6 +76,7 @@ export class AllocParts {
   readonly memory: HookMemory;
   readonly contexts: HookContexts;
   readonly hooks: AttachedHooks;
+  readonly ingressDelay: IngressDelay;
   readonly redaction: Redaction = new Redaction(() => (this.#isAttached ? this.hooks.secretValues() : []));
   /** Hooks may record events while they are being attached. */
   #isAttached = false;
@@ -87,6 +90,9 @@ export class AllocParts {
     const allocId = deps.assigned().allocation.id;
     const group = groupOf(deps.assigned());
     this.#deps = deps;
+    const logger = deps.logger.named('alloc_runner').with({ alloc_id: allocId });
+    const kept = (): readonly string[] => (this.hooks.report().services ?? []).map(({ id }) => id);
+    this.ingressDelay = new IngressDelay(allocId, { ...deps, kept, logger });
     this.refusal = refusalOf(deps.assigned(), record, deps);
     const tasks = this.refusal === undefined ? (group?.tasks ?? []) : [];
     this.tasks = new Map(tasks.map((task) => [task.name, this.#createRunner(task, options)]));
@@ -102,7 +108,6 @@ export class AllocParts {
       tokens: (task) => this.identity.variables(task),
       mounts: (task) => this.hooks.forTask(task).mounts(),
     });
-    const logger = deps.logger.named('alloc_runner').with({ alloc_id: allocId });
     const flush = (): Promise<void> => flushTree(deps.directories.root(allocId));
     this.memory = new HookMemory(record?.hooks ?? {}, { flush, onChange: deps.onChange, logger });
     this.contexts = new HookContexts({
@@ -147,6 +152,7 @@ export class AllocParts {
         driver: drivers.get(task.driver),
         definition: () => this.#definitions.get(name) ?? first,
         redaction: this.redaction,
+        ingressDelay: this.ingressDelay,
         hooks: () => this.hooks.forTask(name),
         build: (...parts) => this.starts.build(name, ...parts),
       },
@@ -216,4 +222,5 @@ const definitionOf = (task: Task, assigned: AssignedAllocation): TaskDefinition 
   task,
   restartPolicy: restartPolicyOf(task, groupOf(assigned)),
   restartsOnSuccess: restartsOnSuccess(task, assigned.job),
+  isRouted: hasRoutedService(assigned.job, task.services),
 });

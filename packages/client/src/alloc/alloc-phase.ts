@@ -37,7 +37,7 @@ export type AllocPhase =
   | { readonly kind: 'running' }
   /** The hooks deregister the group's services, before a restart or a stop. */
   | { readonly kind: 'withdrawing'; readonly restart?: AllocRestart }
-  /** Waits for the group's `shutdown_delay`. */
+  /** Waits for the group's `shutdown_delay`, and for the ingress. */
   | { readonly kind: 'delaying'; readonly restart?: AllocRestart }
   /** These tasks stop in the same order as for `killing`, and none starts before all have. */
   | { readonly kind: 'restarting'; readonly restart: AllocRestart; readonly tasks: readonly string[] }
@@ -77,7 +77,8 @@ export type AllocInput =
 
 export type AllocEffect =
   | { readonly kind: 'task'; readonly name: string; readonly input: TaskInput }
-  | { readonly kind: 'setTimer'; readonly ms: number }
+  /** With `awaitsIngress`, the timer runs longer if the ingress is slow to drop the allocation's instances. */
+  | { readonly kind: 'setTimer'; readonly ms: number; readonly awaitsIngress?: boolean }
   | {
       readonly kind:
         | 'wait'
@@ -112,6 +113,8 @@ export interface TaskView {
 export interface AllocTransitionContext {
   readonly tasks: readonly TaskView[];
   readonly shutdownDelayMs: number;
+  /** Whether the ingress may route to a service of the group itself. */
+  readonly isRouted: boolean;
   /** How long poststop tasks may take if they are limited. */
   readonly poststopLimitMs: number;
   readonly monotonicMs: number;

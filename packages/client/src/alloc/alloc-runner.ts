@@ -1,5 +1,5 @@
 import type { AllocReport, AssignedAllocation, CheckResult, TaskGroup } from '@steppe/domain';
-import { isServerTerminal } from '@steppe/domain/internal';
+import { hasRoutedService, isServerTerminal } from '@steppe/domain/internal';
 import type { Timer } from '@steppe/runtime';
 import type { Socket } from 'node:net';
 import { isDeepStrictEqual } from 'node:util';
@@ -236,6 +236,8 @@ export class AllocRunner {
 
   /** Stops all tasks for `stop_on_client_after`. Their events tell the servers that the work is not done. */
   stopDisconnected(): Promise<void> {
+    // The servers start a replacement once the job's own delays have passed.
+    this.#parts.ingressDelay.abandon();
     return this.#stop({ cause: RUNNER_EVENTS.disconnected(), noShutdownDelay: false, poststop: 'run' });
   }
 
@@ -363,6 +365,7 @@ export class AllocRunner {
     return {
       tasks: this.#tasks.map(viewOf),
       shutdownDelayMs: this.group?.shutdownDelayMs ?? 0,
+      isRouted: hasRoutedService(this.#assigned.job, this.group?.services ?? []),
       poststopLimitMs: this.#maxKillTimeoutMs,
       monotonicMs: this.#deps.clock.monotonic(),
     };
@@ -379,7 +382,7 @@ export class AllocRunner {
   }
 
   #perform(effect: AllocEffect): void {
-    const { hooks, tasks } = this.#parts;
+    const { hooks, ingressDelay, tasks } = this.#parts;
     switch (effect.kind) {
       case 'task':
         tasks.get(effect.name)?.dispatch(effect.input);
@@ -392,7 +395,7 @@ export class AllocRunner {
         this.#try('preparing', (signal) => hooks.prepare(signal));
         break;
       case 'setTimer':
-        this.#timer = this.#deps.clock.setTimer(effect.ms, () => this.#machine.dispatch({ kind: 'timeout' }));
+        this.#timer = (effect.awaitsIngress === true ? ingressDelay : this.#deps.clock).setTimer(effect.ms, () => this.#machine.dispatch({ kind: 'timeout' }));
         break;
       case 'cancelTimer':
         this.#timer?.cancel();

@@ -270,9 +270,9 @@ function merge(earlier: AllocStop, later: AllocStop): AllocStop {
 }
 
 function delay(step: Step, restart: AllocRestart | undefined): void {
-  const { shutdownDelayMs: ms } = step.context;
+  const { shutdownDelayMs: ms, isRouted } = step.context;
   step.enter(restart === undefined ? { kind: 'delaying' } : { kind: 'delaying', restart });
-  if (ms > 0) step.effects.push({ kind: 'setTimer', ms });
+  if (ms > 0 || isRouted) step.effects.push({ kind: 'setTimer', ms, awaitsIngress: isRouted });
   else stopTasks(step);
 }
 

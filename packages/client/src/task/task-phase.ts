@@ -35,7 +35,7 @@ export type TaskPhase =
   | { readonly kind: 'running' }
   /** The hooks deregister its services. A task that is halted stays here until `killNow`. */
   | { readonly kind: 'withdrawing'; readonly stop: TaskStop }
-  /** Its `shutdown_delay` passes. */
+  /** Waits for its `shutdown_delay`, and for the ingress. */
   | { readonly kind: 'delaying'; readonly stop: TaskStop }
   /** It has been sent its kill signal. */
   | { readonly kind: 'killing'; readonly stop: TaskStop }
@@ -88,7 +88,8 @@ export type TaskInput =
 export type TaskEffect =
   | { readonly kind: 'log'; readonly event: UntimedEvent }
   | { readonly kind: 'recover'; readonly afterReboot: boolean }
-  | { readonly kind: 'setTimer'; readonly ms: number }
+  /** With `awaitsIngress`, the timer runs longer if the ingress is slow to drop the task's instances. */
+  | { readonly kind: 'setTimer'; readonly ms: number; readonly awaitsIngress?: boolean }
   | {
       readonly kind:
         | 'prepare'
@@ -111,6 +112,8 @@ interface TaskSettings {
   /** Whether the task is started again after it succeeded. */
   readonly restartsOnSuccess: boolean;
   readonly shutdownDelayMs: number;
+  /** Whether the ingress may route to a service of the task. */
+  readonly isRouted: boolean;
   readonly killTimeoutMs: number;
 }
 

@@ -5,6 +5,7 @@ import { errorMessage } from '@steppe/values';
 import { TASK_EVENTS, type UntimedEvent } from '../task-events.js';
 import type { RunningTask, TaskExit, TaskStart, TaskUsage, TaskUsageOptions } from '../drivers/task-driver.js';
 import { clientError } from '../errors.js';
+import type { IngressDelay } from '../ingress/ingress-delay.js';
 import { StateMachine } from '../concurrency/state-machine.js';
 import { notStarted, TaskLauncher } from './task-launcher.js';
 import {
@@ -25,6 +26,7 @@ export interface TaskRunnerDeps extends TaskRecoveryDeps {
   /** Called when the record has changed; resolves when it is stored. */
   readonly onChange: () => Promise<void>;
   readonly onPhase: () => void;
+  readonly ingressDelay: Pick<IngressDelay, 'setTimer'>;
   readonly random: Random;
 }
 
@@ -32,6 +34,7 @@ export interface TaskDefinition {
   readonly task: Task;
   readonly restartPolicy: RestartPolicy;
   readonly restartsOnSuccess: boolean;
+  readonly isRouted: boolean;
 }
 
 export interface TaskRunnerOptions extends TaskHistory {
@@ -142,11 +145,12 @@ export class TaskRunner {
 
   #context(): TaskTransitionContext {
     const { clock, definition, random } = this.#deps;
-    const { task, restartPolicy, restartsOnSuccess } = definition();
+    const { task, restartPolicy, restartsOnSuccess, isRouted } = definition();
     return {
       restartPolicy,
       restartsOnSuccess,
       shutdownDelayMs: task.shutdownDelayMs,
+      isRouted,
       killTimeoutMs: this.killTimeoutMs,
       nowMs: clock.now(),
       monotonicMs: clock.monotonic(),
@@ -155,7 +159,7 @@ export class TaskRunner {
   }
 
   #perform(effect: TaskEffect): void {
-    const { clock, hooks } = this.#deps;
+    const { clock, hooks, ingressDelay } = this.#deps;
     switch (effect.kind) {
       case 'log':
         this.#log(effect.event);
@@ -170,7 +174,7 @@ export class TaskRunner {
         void this.#start();
         break;
       case 'setTimer':
-        this.#timer = clock.setTimer(effect.ms, () => this.dispatch({ kind: 'timeout' }));
+        this.#timer = (effect.awaitsIngress === true ? ingressDelay : clock).setTimer(effect.ms, () => this.dispatch({ kind: 'timeout' }));
         break;
       case 'abort':
         this.#timer?.cancel();

@@ -131,13 +131,13 @@ function whileStarting(step: Step, input: TaskInput): boolean {
 
 function handleWhileStopping(step: Step, input: TaskInput): void {
   const { phase } = step;
-  const { shutdownDelayMs } = step.context;
+  const { shutdownDelayMs, isRouted } = step.context;
   if (phase.kind === 'delaying' && input.kind === 'timeout') kill(step, phase.stop);
   if ((phase.kind === 'withdrawing' || phase.kind === 'delaying') && input.kind === 'killNow') kill(step, phase.stop);
   if (phase.kind !== 'withdrawing' || input.kind !== 'withdrawn' || phase.stop.goal === 'halt') return;
-  if (shutdownDelayMs > 0 && !phase.stop.noShutdownDelay) {
-    step.note(TASK_EVENTS.waitingForDelay(shutdownDelayMs));
-    step.enter({ kind: 'delaying', stop: phase.stop }, { kind: 'setTimer', ms: shutdownDelayMs });
+  if ((shutdownDelayMs > 0 || isRouted) && !phase.stop.noShutdownDelay) {
+    if (shutdownDelayMs > 0) step.note(TASK_EVENTS.waitingForDelay(shutdownDelayMs));
+    step.enter({ kind: 'delaying', stop: phase.stop }, { kind: 'setTimer', ms: shutdownDelayMs, awaitsIngress: isRouted });
     return;
   }
   if (shutdownDelayMs > 0) step.note(TASK_EVENTS.skippingDelay(shutdownDelayMs));

@@ -28,6 +28,7 @@ export const createRunner = (
     record,
     boot = 'first',
     restartSlots,
+    awaitIngress,
   }: {
     clock?: SimClock;
     driver?: FakeTaskDriver;
@@ -39,6 +40,7 @@ export const createRunner = (
     /** Id of the machine's boot. */
     boot?: string;
     restartSlots?: NodeDeps['restartSlots'];
+    awaitIngress?: NodeDeps['awaitIngress'];
   } = {},
 ) => {
   const directories = new MemoryAllocDirs();
@@ -52,6 +54,7 @@ export const createRunner = (
       drivers: new Map([['fake', driver]]),
       hooks,
       restartSlots,
+      awaitIngress,
       boot: { id: boot, startedAtMs: clock.now() },
       directories,
       handovers: new Handovers({

@@ -161,6 +161,7 @@ export { withImplicitConstraints } from '../job/canonical/implicit-constraints.j
 export { writtenName } from '../job/file/schema-shapes.js';
 export { BACKUPS_NAMESPACE, isOwnNamespace, needsExactRule, NOTIFICATIONS_NAMESPACE } from '../apps/own-namespaces.js';
 export { FAILING_APPS_SOCKET, INGRESS_JOB, isIngress, REQUEST_LOG_SOCKET } from '../apps/ingress-job.js';
+export { APPLIED_INDEX_SOCKET, MAX_INGRESS_WAIT_MS } from '../apps/ingress-job.js';
 export { isSameCode, isSameJob, isSameRelease } from '../apps/same-release.js';
 export {
   DEPLOYMENT_TEXTS,
@@ -176,6 +177,7 @@ export {
   domainsInTags,
   domainsOfJob,
   enablesTraefik,
+  hasRoutedService,
   hostsInTags,
   isRoutedJob,
   isRouteTag,

@@ -38,6 +38,12 @@ export function domainsOfJob(job: Job): readonly string[] {
   return domains;
 }
 
+/** Whether the ingress may route to one of these services of a job. */
+export const hasRoutedService = (job: Job, services: readonly Service[]): boolean =>
+  services.some(
+    ({ name, tags, canaryTags }) => (hasAppMark(job) && name === job.id) || [...tags, ...canaryTags].some(isTraefikTag),
+  );
+
 /** Whether a job may be an app, or has tags for Traefik. The mark is enough, because this defines an index, whose readers narrow it. */
 export const isRoutedJob = (job: Job): boolean =>
   hasAppMark(job) ||

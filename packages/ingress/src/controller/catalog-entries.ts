@@ -25,6 +25,9 @@ interface CatalogContents {
   readonly routerPrefix: string;
 }
 
+export const INDEX_HOST = 'index.invalid';
+export const INDEX_HEADER = 'x-steppe-index';
+
 /** The address of the instances that only carry tags. No router leads to them. */
 const NO_ADDRESS = { Address: '127.0.0.1', Port: 1 };
 /** The router of the health check. Traefik gives an instance without a router a default one, so those repeat this. */
@@ -49,6 +52,16 @@ export function entriesOf({
     ...servers.map((server) => entryOfServer(server, stickyServiceIds.has(server.definition.id))),
   ];
 }
+
+/**
+ * An entry that makes the proxy answer with the index of its catalog. Traefik applies a catalog at once, so the answer
+ * is evidence for all other entries. No tag of a job can put a router on this entry point.
+ */
+export const indexEntryOf = (index: number): Entry =>
+  entryOf([
+    ...routerTags('index', { rule: hostRule(INDEX_HOST), entrypoints: 'private', middlewares: 'index', service: 'ping@internal' }),
+    `traefik.http.middlewares.index.headers.customresponseheaders.${INDEX_HEADER}=${index}`,
+  ]);
 
 const inBatches = (tagsByName: readonly Tags[]): readonly Tags[] =>
   Array.from({ length: Math.ceil(tagsByName.length / NAMES_PER_ENTRY) }, (_, at) =>

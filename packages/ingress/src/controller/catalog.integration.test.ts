@@ -64,7 +64,7 @@ async function publish(table: Partial<RouteTable>, context?: Parameters<typeof c
   const host = `g${++generation}.test`;
   const Services = [...(table.Services ?? []), job('z', 'docs', router('r', `Host(\`${host}\`)`))];
   const result = catalogOf({ ...EMPTY, ...table, Services }, () => undefined, context);
-  catalog.publish(result.entries);
+  catalog.publish(result.entries, generation);
   await eventually(async () => expect(await visit(host)).toBe('docs'));
   return result;
 }
@@ -89,7 +89,7 @@ skipUnless(
       localRanges: ['127.0.0.1'],
     });
     writeState(`${directory}/proxy.yml`, config);
-    catalog.publish([]);
+    catalog.publish([], 0);
     await catalog.listen(`${directory}/catalog.sock`);
     port = await freePort();
     const settings = { namespaces: [], driver: 'exec', source: '', email: '', server: '', ca: '' } as const;

@@ -1,6 +1,7 @@
 // Turns the route table into everything that Traefik routes by. This module is pure: the controller does the I/O.
 import { errorMessage } from '@steppe/values';
 import { groupBy } from '@steppe/values/internal';
+import { confineTags } from '../tags/confine-tags.js';
 import { DefinitionGraph } from '../tags/definition-graph.js';
 import { costBudgetOf } from '../tags/load.js';
 import { isTrusted } from '../tags/scope.js';
@@ -29,6 +30,8 @@ interface CatalogContext {
   readonly certificates: readonly { readonly names: readonly string[] }[];
   /** The first letter of the names of routers. */
   readonly routerPrefix?: string;
+  /** Replaces `confineTags` with a version that caches. */
+  readonly confine?: typeof confineTags;
 }
 
 /** Receives a sentence about a tag that has no effect, and the namespace of that tag. */
@@ -42,7 +45,7 @@ export function catalogOf(
   warn: Warn,
   context: CatalogContext = { holders: [], nowMs: 0, certificates: [] },
 ): Catalog {
-  const sourcesByNamespace = readSources(table, warn);
+  const sourcesByNamespace = readSources(table, warn, context.confine);
   const sources = [...sourcesByNamespace.values()].flat();
   const definitions = sources.flatMap((source) => source.definitions);
   const graph = new DefinitionGraph(definitions, { isComplete: true });
@@ -87,11 +90,12 @@ export function catalogOf(
   };
 }
 
-function readSources(table: RouteTable, warn: Warn): ReadonlyMap<string, readonly Source[]> {
+function readSources(table: RouteTable, warn: Warn, confine = confineTags): ReadonlyMap<string, readonly Source[]> {
   const appsByNamespace = groupBy(table.Apps, ({ Namespace }) => Namespace);
   const servicesByNamespace = groupBy(table.Services, ({ Namespace }) => Namespace);
   const readNamespace = (namespace: string): readonly Source[] => {
-    const context = { trust: policyIn(table, namespace).Trust, warn: (problem: string) => warn(problem, namespace) };
+    const { Trust: trust } = policyIn(table, namespace);
+    const context = { trust, confine, warn: (problem: string) => warn(problem, namespace) };
     const apps = appsByNamespace.get(namespace) ?? [];
     try {
       const services = (servicesByNamespace.get(namespace) ?? []).flatMap((each) => sourcesOfService(each, context));

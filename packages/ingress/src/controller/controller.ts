@@ -1,5 +1,5 @@
 import type { ApiClient } from '@steppe/api';
-import { FAILING_APPS_SOCKET } from '@steppe/domain/internal';
+import { APPLIED_INDEX_SOCKET, FAILING_APPS_SOCKET } from '@steppe/domain/internal';
 import { sleep, type Clock, type Logger } from '@steppe/runtime';
 import { Duty, lookUpHost, rateLimitedLogger, replaceFile, retry } from '@steppe/runtime/internal';
 import * as v from 'valibot';
@@ -7,6 +7,7 @@ import { chooseCertificates, dueTimes, type Preference } from '../job/certificat
 import { authorityOf, type Certificate } from '../job/certificates.js';
 import { CATALOG_SOCKET, ORDER_WAITS, PROXY_FILE, VOLUME_DIRECTORY } from '../job/layout.js';
 import { AcmeClient, type AcmeSettings } from './acme-client.js';
+import { readAppliedIndex } from './applied-index.js';
 import { CatalogServer } from './catalog-server.js';
 import { catalogOf, type Catalog } from './catalog.js';
 import { CertificateStore, UNUSED_FILE_MS, type CertificateUsage } from './certificate-store.js';
@@ -20,8 +21,10 @@ import { proxyConfig, type KeyPair } from './proxy-config.js';
 import { READ_INTERVAL_MS, RequestCounters } from './request-counters.js';
 import type { RequestLog } from './request-log.js';
 import { keepPendingInService, policyIn, ROUTE_TABLE, type RouteTable } from './route-table.js';
+import { serveOnSocket } from './socket-server.js';
 import { readState, writeState } from './state-file.js';
 import { PROBE_INTERVAL_MS, StickyWatch } from './sticky-watch.js';
+import { TagCache } from './tag-cache.js';
 
 const ROUTES_FILE = `${VOLUME_DIRECTORY}/routes.json`;
 const RECENT_FILE = `${VOLUME_DIRECTORY}/recent-orders.json`;
@@ -61,6 +64,7 @@ export class Controller {
   readonly #store: CertificateStore;
   readonly #catalog = new CatalogServer();
   readonly #sticky = new StickyWatch();
+  readonly #tags = new TagCache();
   readonly #challenges: ChallengeServer;
   readonly #counters: RequestCounters;
   readonly #issuer: Issuer;
@@ -122,7 +126,10 @@ export class Controller {
     new Duty({ ...probing, round: () => this.#probe() }, this.#deps).start();
     const counting = { task: 'read the counters of the proxy', intervalMs: READ_INTERVAL_MS, retry: RETRY };
     new Duty({ ...counting, round: () => this.#count() }, this.#deps).start();
-    // The routes do not depend on this socket, so a failure is only logged.
+    // The routes do not depend on these sockets, so a failure is only logged.
+    await serveOnSocket(`/${APPLIED_INDEX_SOCKET}`, (_, response) => {
+      void readAppliedIndex(this.#catalog, clock).then((index) => response.end(`${index}`));
+    }).catch((error: unknown) => this.#deps.logger.warn('failed to serve the applied index', { error }));
     await serveFailingApps(this.#counters, `/${FAILING_APPS_SOCKET}`).catch((error: unknown) =>
       this.#deps.logger.warn('failed to serve the counters', { error }),
     );
@@ -205,17 +212,19 @@ export class Controller {
       nowMs: this.#deps.clock.now(),
       certificates: this.#store.all,
       routerPrefix: this.#routerPrefix,
+      confine: this.#tags.confine,
     };
     const { entries, hosts, hostsByNamespace, holders } = catalogOf(
       this.#sticky.withoutRefusing(table),
       (problem, namespace) => problems.set(problem, namespace),
       context,
     );
+    this.#tags.sweep();
     this.#holders = holders;
     this.#counters.route(table.Apps);
     this.#deps.requests?.route(table.Apps);
     // The catalog is published before any file is written, so that a full disk does not freeze the routes.
-    this.#catalog.publish(entries);
+    this.#catalog.publish(entries, table.Index ?? 0);
     this.#logNewProblems(problems);
     const localRanges = readLocalRanges();
     // Most changes concern only instances. They skip the certificates, so that their cost does not grow with the number

@@ -3,11 +3,9 @@ import type { Clock } from '@steppe/runtime';
 import { openHttpRequest } from '@steppe/runtime/http/internal';
 import { withDeadline } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
-import { once } from 'node:events';
-import { rmSync } from 'node:fs';
-import { createServer } from 'node:http';
 import { PRIVATE_PORT } from '../job/layout.js';
 import type { RequestCounters } from './request-counters.js';
+import { serveOnSocket } from './socket-server.js';
 
 /** The proxy serves its metrics at this host. It is a secret, because the tasks of all namespaces can reach that port. */
 export const METRICS_HOST: string = `${randomUUID()}.invalid`;
@@ -32,12 +30,9 @@ async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string> {
   }
 }
 
-export async function serveFailingApps(counters: RequestCounters, socketPath: string): Promise<void> {
-  const server = createServer((_, response) => {
+export const serveFailingApps = (counters: RequestCounters, socketPath: string): Promise<unknown> =>
+  serveOnSocket(socketPath, (_, response) => {
     const apps = counters.failingApps();
     if (apps === undefined) response.writeHead(503).end('the counters of the proxy have not been read lately');
     else response.end(JSON.stringify(apps));
   });
-  rmSync(socketPath, { force: true });
-  await once(server.listen(socketPath), 'listening');
-}

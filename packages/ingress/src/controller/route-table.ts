@@ -32,6 +32,8 @@ export const ROUTE_TABLE = v.object({
   Apps: v.array(v.object({ ...SERVICE.entries, Domains: v.array(v.string()), CreateIndex: v.optional(v.number()) })),
   Services: v.array(SERVICE),
   Grants: v.array(v.object({ Domain: v.string(), Namespace: v.string() })),
+  /** The table has all changes of the region's state up to this index. */
+  Index: v.optional(v.number()),
   /** The quota and the trust of each namespace. The file of an earlier controller may lack them. */
   Namespaces: v.optional(v.array(NAMESPACE_POLICY)),
   NodeAddresses: v.array(v.string()),

@@ -4,7 +4,7 @@ import { groupBy, LRUCache } from '@steppe/values/internal';
 import { isIP } from 'node:net';
 import { shortDigest } from '../certificate-paths.js';
 import { isSticky } from '../tags/app-tags.js';
-import { confineTags, type ConfinedTags } from '../tags/confine-tags.js';
+import type { ConfinedTags, confineTags } from '../tags/confine-tags.js';
 import { fieldsAtInstance, type Definition } from '../tags/definition.js';
 import { isTrusted } from '../tags/scope.js';
 import { isHealthy, type Instance, type RouteTable, type Service } from './route-table.js';
@@ -30,6 +30,7 @@ export interface Source extends Omit<ConfinedTags, 'notes'> {
 
 interface SourceContext {
   readonly trust: readonly string[];
+  readonly confine: typeof confineTags;
   readonly warn: (problem: string) => void;
 }
 
@@ -92,7 +93,7 @@ function readSource(
   context: SourceContext,
 ): Source {
   const warn = (problem: string): void => context.warn(`service ${namespace}/${name}: ${problem}`);
-  const confined = confineTags({ name, tags, isApp }, { namespace, trust: context.trust, qualify: qualified });
+  const confined = context.confine({ name, tags, isApp }, { namespace, trust: context.trust, qualify: qualified });
   confined.notes.forEach(warn);
   const servers = confined.definitions
     .filter(({ kind, refusal }) => kind === 'services' && refusal === undefined)

@@ -1,7 +1,7 @@
-import { INGRESS_JOB, isRoutedJob, isTraefikTag, type StoredService } from '@steppe/domain/internal';
+import { INGRESS_JOB, isRoutedJob } from '@steppe/domain/internal';
 import { empty, json } from '@steppe/http';
 import { namespaceOf } from '@steppe/http/internal';
-import { readIngressPolicy, requireApp, type Apps, type StateReads } from '@steppe/region/internal';
+import { readIngressPolicy, requireApp, ROUTED_INSTANCES, type Apps, type StateReads } from '@steppe/region/internal';
 import { JOB_VERSIONS, type StateStore, type WatchTarget } from '@steppe/state';
 import {
   APP_CONTENTS,
@@ -9,7 +9,6 @@ import {
   jobKey,
   listSteps,
   NODES,
-  SERVICE_INSTANCES,
   SERVICES,
   VARIABLES,
   type AppRecord,
@@ -39,13 +38,7 @@ interface AppHandlersDeps {
 
 const ROUTED: readonly WatchTarget[] = [
   { table: JOB_VERSIONS, mattersName: 'routed', matters: onlyRows(isRoutedJob) },
-  {
-    table: SERVICE_INSTANCES,
-    mattersName: 'routed',
-    matters: onlyRows(
-      ({ serviceName, jobId, tags }: StoredService) => serviceName === jobId || tags.some(isTraefikTag),
-    ),
-  },
+  ROUTED_INSTANCES,
 ];
 
 export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
@@ -116,6 +109,6 @@ const ingressHandlers = (
     ]);
     const isVisible = await resolveVisibleNamespaces(request, READ_JOBS);
     const seesNodes = READ_NODES.predicate(request, await request.permissions())();
-    return json(shapes.encodeRoutes(isVisible, seesNodes), readHeaders(read));
+    return json({ ...shapes.encodeRoutes(isVisible, seesNodes), Index: read.index }, readHeaders(read));
   },
 });

@@ -164,6 +164,7 @@ export const ROUTES = objectOf({
     objectOf({ Domains: { ...listOf(TEXT), description: 'Those that it owns.' }, ...ROUTED }, { CreateIndex: INTEGER }),
   ),
   Grants: listOf(objectOf({ Domain: TEXT, Namespace: TEXT })),
+  Index: { ...INTEGER, description: 'The table has all changes up to this index.' },
   Namespaces: listOf(objectOf({ Domains: INTEGER, Name: TEXT, Orders: INTEGER, Routes: INTEGER, Trust: listOf(TEXT) })),
   NodeAddresses: listOf(TEXT),
   Services: { ...listOf(objectOf(ROUTED)), description: 'Other services that have tags for Traefik.' },

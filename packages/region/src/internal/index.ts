@@ -100,6 +100,7 @@ export {
   readServedNamespaces,
   readUsageLimit,
 } from '../domains/ingress-policy.js';
+export { IngressWaits, ROUTED_INSTANCES } from '../domains/ingress-waits.js';
 export { DomainOwners } from '../domains/domain-owners.js';
 export { selectWithinQuota, type KeptRoutes } from '../domains/kept-routes.js';
 export { OwnerKeeper } from '../domains/owner-keeper.js';

@@ -1,23 +1,27 @@
+import { CsiCallNode } from '@steppe/agent-core/internal';
+import { CSI_CALL_TIMEOUT_MS } from '@steppe/domain/csi/internal';
 import { CsiAttachments, CsiPluginCalls } from '@steppe/region/internal';
 import { ReverseSessions, RpcClient, RpcContribution } from '@steppe/rpc/di';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, provide, Startable, token } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
-import { CsiRelay } from '../rpc/csi-relay.js';
 import { NodeConnections } from '../rpc/node-connections.js';
+import { NodeRelay, type RelayOf } from '../rpc/node-relay.js';
+
+const CsiRelay = token<RelayOf<typeof CsiCallNode>>('@steppe/server-role/CsiRelay');
 
 /** Calls to CSI plugins, and the attachments of volumes. */
 export const csiAttachmentsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(CsiRelay),
     { sessions: ReverseSessions, connections: NodeConnections, rpc: RpcClient },
-    (deps) => new CsiRelay(deps),
+    (deps) => new NodeRelay(CsiCallNode, CSI_CALL_TIMEOUT_MS, deps),
   );
   bind(RpcContribution).toService(CsiRelay);
   provide(
     bind(CsiPluginCalls),
     { relay: CsiRelay, state: StateStore, clock: Clock },
-    ({ relay, ...deps }) => new CsiPluginCalls({ ...deps, send: relay.send.bind(relay) }),
+    ({ relay, ...deps }) => new CsiPluginCalls({ ...deps, send: (nodeId, call, options) => relay.send({ nodeId, call }, options) }),
   );
   provide(
     bind(CsiAttachments),

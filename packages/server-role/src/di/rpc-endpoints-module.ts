@@ -6,6 +6,7 @@ import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@stepp
 import {
   CsiAttachments,
   DiskHandovers,
+  IngressWaits,
   NodeAdmission,
   RegionUsage,
   RestartSlots,
@@ -93,6 +94,7 @@ export const rpcEndpointsModule = new ContainerModule(({ bind }) => {
       volumes: NodeVolumes,
       usage: RegionUsage,
       restartSlots: RestartSlots,
+      ingressWaits: IngressWaits,
       attachments: CsiAttachments,
       state: StateStore,
       leadership: Leadership,

@@ -7,6 +7,7 @@ import { clusterModule } from './cluster-module.js';
 import { csiAttachmentsModule } from './csi-attachments-module.js';
 import { enrollmentModule } from './enrollment-module.js';
 import { forwardingModule } from './forwarding-module.js';
+import { ingressWaitsModule } from './ingress-waits-module.js';
 import { leaderSchedulingModule } from './leader-scheduling-module.js';
 import { membershipModule } from './membership-module.js';
 import { nodesModule } from './nodes-module.js';
@@ -39,5 +40,6 @@ export const serverRoleModule = combineModules([
   serverEventsModule,
   uploadTransferModule,
   csiAttachmentsModule,
+  ingressWaitsModule,
   ...RESOURCE_MODULES,
 ]);

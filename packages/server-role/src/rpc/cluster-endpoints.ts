@@ -1,4 +1,5 @@
 import {
+  AllocAwaitIngress,
   AllocGetAllocs,
   AllocRead,
   AllocSignIdentities,
@@ -18,6 +19,7 @@ import {
   awaitLeader,
   RPC_HOLD_MS,
   type CsiAttachments,
+  type IngressWaits,
   type NodeAdmission,
   type RegionUsage,
   type RestartSlots,
@@ -57,6 +59,7 @@ export interface ClusterEndpointsDeps {
   readonly volumes: NodeVolumes;
   readonly drains?: SelfDrains;
   readonly restartSlots?: RestartSlots;
+  readonly ingressWaits?: IngressWaits;
   readonly attachments?: CsiAttachments;
   readonly usage?: RegionUsage;
   readonly addresses?: Pick<AddressEndpoints, 'admit'>;
@@ -177,6 +180,13 @@ export class ClusterEndpoints implements RpcContribution {
         NodeUpdateAlloc,
         onLeader(NodeUpdateAlloc, async ({ reports: received, epoch, ...proof }) => {
           await reports.report(credentials(proof), received, epoch);
+          return null;
+        }),
+      ),
+      rpcEndpoint(
+        AllocAwaitIngress,
+        onLeader(AllocAwaitIngress, async (request, { signal }) => {
+          await deps.ingressWaits?.untilDropped(credentials(request), request, signal);
           return null;
         }),
       ),

@@ -169,7 +169,7 @@ function restartSlots(parts: AllocationParts): AllocationsDeps['restartSlots'] {
 }
 
 /** The calls that allocations make to the servers. */
-function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'diskServers'> {
+function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'awaitIngress' | 'diskServers'> {
   const { allocLink: link, identity, servers, caller, region } = parts;
   const { signal } = parts.shutdown;
   return {
@@ -183,6 +183,8 @@ function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'sign
         signal,
       });
     },
+    awaitIngress: (query, signal) =>
+      caller.poll(async (server, options) => link?.awaitIngress(server, identity, query, options), { signal }),
     diskServers: link?.disks && diskServers(link.disks, identity, () => servers.all()),
   };
 }
