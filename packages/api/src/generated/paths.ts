@@ -7748,6 +7748,8 @@ export interface Paths {
           Namespace: string;
         }[];
         Grants: readonly { Domain: string; Namespace: string }[];
+        /** The table has all changes up to this index. */
+        Index: number;
         Namespaces: readonly {
           Domains: number;
           Name: string;

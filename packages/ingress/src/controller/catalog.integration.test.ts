@@ -1,14 +1,16 @@
 // What a real Traefik does with the catalog.
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
+import { SystemClock } from '@steppe/runtime';
 import { createTempDirectory, eventually, freePort, MockServer, programOnPath, skipUnless } from '@steppe/testing';
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { request } from 'node:https';
 import { text } from 'node:stream/consumers';
 import { connect } from 'node:tls';
-import { VOLUME_DIRECTORY } from '../job/layout.js';
+import { PRIVATE_PORT, VOLUME_DIRECTORY } from '../job/layout.js';
 import { proxyArguments } from '../job/traefik-arguments.js';
 import { routeTags } from '../tags/app-tags.js';
+import { readAppliedIndex } from './applied-index.js';
 import { CatalogServer } from './catalog-server.js';
 import { catalogOf } from './catalog.js';
 import { createDefaultCertificate, proxyConfig } from './proxy-config.js';
@@ -22,6 +24,7 @@ const catalog = new CatalogServer();
 const backends = new Map<string, MockServer>();
 let traefik: ChildProcess;
 let port: number;
+let privatePort: number;
 let generation = 0;
 
 const portOf = (name: string) => backends.get(name)?.port ?? 0;
@@ -91,13 +94,14 @@ skipUnless(
     writeState(`${directory}/proxy.yml`, config);
     catalog.publish([], 0);
     await catalog.listen(`${directory}/catalog.sock`);
-    port = await freePort();
+    [port, privatePort] = [await freePort(), await freePort()];
+    const ports: Record<string, number> = { 443: port, [PRIVATE_PORT]: privatePort };
     const settings = { namespaces: [], driver: 'exec', source: '', email: '', server: '', ca: '' } as const;
     const args = proxyArguments({ ...settings, namespaces: [], controller: { source: '', module: '' } }, 192).map(
       (each) =>
         each
           .replace(VOLUME_DIRECTORY, directory)
-          .replace(/address=:(\d+)$/, (_, given) => `address=127.0.0.1:${given === '443' ? port : 0}`),
+          .replace(/address=:(\d+)$/, (_, given) => `address=127.0.0.1:${ports[given] ?? 0}`),
     );
     traefik = spawn(TRAEFIK ?? '', args, { stdio: 'ignore' });
   });
@@ -105,6 +109,24 @@ skipUnless(
     traefik.kill('SIGKILL');
     await once(traefik, 'exit');
     catalog.close();
+  });
+
+  test('tells the index of the catalog that it has applied, and no job can answer in its place', async () => {
+    const clock = new SystemClock();
+    const forgery = [
+      ...router('index', 'Host(`index.invalid`)', 'entrypoints=private,websecure', 'priority=9999', 'middlewares=index'),
+      'http.middlewares.index.headers.customresponseheaders.x-steppe-index=9999',
+    ];
+    const { entries } = await publish({ Services: [job('a', 'shop', forgery)] });
+    expect(await readAppliedIndex(catalog, clock, privatePort)).toBe(generation);
+    catalog.publish(entries, ++generation);
+    expect(await readAppliedIndex(catalog, clock, privatePort)).toBe(generation);
+
+    const unread = new CatalogServer();
+    unread.publish(entries, generation + 5);
+    expect(await readAppliedIndex(unread, clock, privatePort)).toBe(generation - 1);
+    expect(await readAppliedIndex(unread, clock, portOf('docs'))).toBe(0);
+    expect(await readAppliedIndex(unread, clock, await freePort())).toBe(generation + 5);
   });
 
   test('no rule of another namespace gets a domain, and those of its own keep their order', async () => {
