@@ -54,8 +54,8 @@ skipUnless(
       await signalController('STOP');
       await cluster.deploy('shop', 'two', SHOP, 'steppe deploy -detach');
       await untilAllocation('shop', / stop +running /);
-      for (const machine of ['client-1', 'server-1']) {
-        await cluster.stopAgent(machine);
+      for (const [machine, program] of Object.entries({ 'client-1': 'steppe-worker', 'server-1': 'steppe' })) {
+        await cluster.stopAgent(machine, program);
         await reader.on(machine, 'steppe start');
       }
       await cluster.steppe('job stop -detach witness');
@@ -64,7 +64,7 @@ skipUnless(
       await untilAllocation('shop', / stop +complete /);
     });
     expect(answers).toEqual(['one', 'two']);
-    const log = await reader.on('client-1', 'cat /var/lib/steppe/agent.log');
+    const log = await reader.on('client-1', 'cat /var/lib/steppe-worker/agent.log');
     expect(log).toContain('Task event');
     expect(log).not.toContain('the ingress may still route');
   });

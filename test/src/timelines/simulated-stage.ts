@@ -117,7 +117,6 @@ export class SimulatedStage implements Stage {
       clientAllocs: (_, node, query, { signal }) => assigned.indexes(node, { ...query, signal }),
       allocations: (_, node, query, { signal }) => assigned.allocations(node, { ...query, signal }),
       signIdentities: async () => [],
-      awaitIngress: async () => undefined,
       updateAllocs: (_, node, told) => reports.report(node, told),
     };
   }

@@ -53,15 +53,3 @@ test('an allocation that does not fit into a message is streamed', async () => {
   const { link } = linkTo(() => Promise.reject(tooLarge()), [bytes.subarray(0, 3), bytes.subarray(3)]);
   expect(await link.allocations('server', NODE, { ids: ['huge'], minIndex: 0 }, options)).toEqual(['€']);
 });
-
-test('a server that lacks the wait for the ingress holds back no stop, but any other failure is passed on', async () => {
-  const awaitIngress = (code: string) =>
-    linkTo(() => Promise.reject(new SteppeError({ code }, code))).link.awaitIngress(
-      'server',
-      NODE,
-      { allocId: 'a', kept: [] },
-      options,
-    );
-  await expect(awaitIngress('RPC_METHOD_UNKNOWN')).resolves.toBeUndefined();
-  await expect(awaitIngress('RPC_TIMEOUT')).rejects.toThrow('RPC_TIMEOUT');
-});

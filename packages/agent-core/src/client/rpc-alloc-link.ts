@@ -8,7 +8,6 @@ import type {
   NodeCredentials,
   SignedIdentity,
 } from '@steppe/domain';
-import { MAX_INGRESS_WAIT_MS } from '@steppe/domain/internal';
 import type { RpcClient } from '@steppe/rpc';
 import type { Logger } from '@steppe/runtime';
 import { isSteppeError } from '@steppe/values';
@@ -20,7 +19,6 @@ import {
   NodeGetClientAllocs,
   NodeUpdateAlloc,
 } from '../rpc/cluster-methods.js';
-import { AllocAwaitIngress, unlessUnknown } from '../rpc/ingress-methods.js';
 import { AllocationStream, type AllocationsRequest } from './allocation-stream.js';
 import { rpcDiskLink } from './rpc-disk-link.js';
 import { addressReader } from './read-addresses.js';
@@ -119,16 +117,6 @@ export class RpcAllocLink {
   ): Promise<readonly SignedIdentity[]> {
     const { identities } = await this.#rpc.call(server, AllocSignIdentities, { ...proof(node), ...query }, { signal });
     return identities;
-  }
-
-  async awaitIngress(
-    server: string,
-    node: NodeCredentials,
-    query: Parameters<AllocLink['awaitIngress']>[2],
-    { signal }: CallOptions,
-  ): Promise<void> {
-    const options = { signal, timeoutMs: MAX_INGRESS_WAIT_MS + RESPONSE_TIMEOUT_MS };
-    await unlessUnknown(this.#rpc.call(server, AllocAwaitIngress, { ...proof(node), ...query }, options));
   }
 
   async updateAllocs(

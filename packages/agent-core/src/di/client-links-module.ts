@@ -1,7 +1,7 @@
 import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { ContainerModule } from 'inversify';
 import { AllocLink, ClientRuntime, ServerLink, VolumeLink } from '@steppe/client/di';
-import { CsiLink, CsiService, UploadLink } from '@steppe/client/internal';
+import { CsiLink, CsiService, IngressLink, UploadLink } from '@steppe/client/internal';
 import { AgentConfig } from '@steppe/config/di';
 import {
   ReverseLink,
@@ -11,9 +11,9 @@ import {
   ReverseServers,
   RpcClient,
 } from '@steppe/rpc/di';
-import { ingressEndpoints } from '../client/ingress-endpoints.js';
 import { RpcAllocLink } from '../client/rpc-alloc-link.js';
 import { csiEndpoints, rpcCsiLink } from '../client/rpc-csi-link.js';
+import { ingressEndpoints, rpcIngressLink } from '../client/rpc-ingress-link.js';
 import { rpcUploadLink } from '../client/rpc-upload-link.js';
 import { RpcVolumeLink } from '../client/rpc-volume-link.js';
 import { RpcServerLink } from '../client/rpc-server-link.js';
@@ -37,6 +37,7 @@ export const clientLinksModule = new ContainerModule(({ bind, onActivation }) =>
   );
   provide(bind(CsiLink), { rpc: RpcClient }, ({ rpc }) => rpcCsiLink(rpc));
   provide(bind(ReverseRpcContribution), { csi: optional(CsiService) }, ({ csi }) => csiEndpoints(csi));
+  provide(bind(IngressLink), { rpc: RpcClient }, ({ rpc }) => rpcIngressLink(rpc));
   bind(ReverseRpcContribution).toDynamicValue((context) =>
     ingressEndpoints(() => context.get(ClientRuntime), context.get(Clock)),
   );

@@ -395,7 +395,9 @@ export class AllocRunner {
         this.#try('preparing', (signal) => hooks.prepare(signal));
         break;
       case 'setTimer':
-        this.#timer = (effect.awaitsIngress === true ? ingressDelay : this.#deps.clock).setTimer(effect.ms, () => this.#machine.dispatch({ kind: 'timeout' }));
+        this.#timer = (effect.awaitsIngress === true ? ingressDelay : this.#deps.clock).setTimer(effect.ms, () =>
+          this.#machine.dispatch({ kind: 'timeout' }),
+        );
         break;
       case 'cancelTimer':
         this.#timer?.cancel();

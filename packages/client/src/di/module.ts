@@ -12,6 +12,7 @@ import { VolumeTransfers } from '../volumes/transfer/volume-transfers.js';
 import { CsiLink, CsiService } from './csi.js';
 import { bindDrivers } from './drivers.js';
 import { bindFingerprinters } from './fingerprinters.js';
+import { IngressLink } from './ingress-link.js';
 import { IsolationProbe } from './isolation-probe.js';
 import { ServerFinder } from './server-finder.js';
 import { TaskNameServer } from './task-name-server.js';
@@ -67,6 +68,7 @@ export const clientModule = new ContainerModule(({ bind }) => {
       volumeLink: optional(VolumeLink),
       csi: optional(CsiService),
       csiLink: optional(CsiLink),
+      ingressLink: optional(IngressLink),
       hostMeter: HostMeter,
       groupNetworks: GroupNetworks,
       nameServer: optional(TaskNameServer),

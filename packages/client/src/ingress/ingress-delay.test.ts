@@ -90,7 +90,7 @@ test.each<[string, ExampleOptions, number]>([
 
 test.each([
   ['outlasts a change of leader', 3, 3_000 + 11_000 + 4_000],
-  ['ends early without servers', Infinity, 9_000 + 4_000],
+  ['ends at the limit without servers', Infinity, MAX_INGRESS_WAIT_MS + 4_000],
 ])('the wait %s', async (_, failures, expectedMs) => {
   const { runner, signalledMs } = await running(OF_GROUP, 11_000, failures);
   void runner.stop();

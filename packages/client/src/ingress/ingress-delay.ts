@@ -2,21 +2,20 @@ import { MAX_INGRESS_WAIT_MS } from '@steppe/domain/internal';
 import { sleep, type Clock, type Logger, type Timer } from '@steppe/runtime';
 import { raceDeadline, retry } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
-import type { AllocLink } from '../servers/alloc-link.js';
+import type { IngressQuery } from '../servers/ingress-link.js';
 
 export interface IngressDelayDeps {
   /** Without it, only the shutdown delay is waited for. */
-  readonly awaitIngress?: ((query: Parameters<AllocLink['awaitIngress']>[2], signal: AbortSignal) => Promise<void>) | undefined;
-  /** The IDs of the instances that the allocation still offers. */
-  readonly kept: () => readonly string[];
+  readonly awaitIngress?: ((query: IngressQuery, signal: AbortSignal) => Promise<unknown>) | undefined;
+  readonly kept: () => IngressQuery['kept'];
   readonly clock: Clock;
   readonly logger: Logger;
 }
 
 /** The part of a shutdown delay that is meant for the ingress. The rest is for open requests, which begin until it has caught up. */
 const INGRESS_SHARE_MS = 1_000;
-/** These attempts outlast a change of leader, and a node without servers does not wait for the whole limit. */
-const RETRY = { backoff: { baseMs: 1_000, maxMs: 1_000 }, maxAttempts: 10 };
+/** A failed call is repeated up to the limit, because the ingress keeps its routes while the servers are unreachable. */
+const RETRY = { baseMs: 1_000, maxMs: 1_000 };
 
 /** Extends the shutdown delays of one allocation while the ingress still routes to it. */
 export class IngressDelay {
@@ -34,7 +33,9 @@ export class IngressDelay {
     const { clock } = this.#deps;
     const cancelled = new AbortController();
     const { signal } = cancelled;
-    const drained = this.#awaitDrop(signal).then(() => sleep(clock, Math.max(0, delayMs - INGRESS_SHARE_MS), { signal }));
+    const drained = this.#awaitDrop(signal).then(() =>
+      sleep(clock, Math.max(0, delayMs - INGRESS_SHARE_MS), { signal }),
+    );
     Promise.all([sleep(clock, delayMs, { signal }), drained]).then(
       () => signal.aborted || callback(),
       () => undefined,
@@ -53,7 +54,7 @@ export class IngressDelay {
     const allocId = this.#allocId;
     const signals = [cancelled, this.#abandoned.signal];
     await raceDeadline({ clock, timeoutMs: MAX_INGRESS_WAIT_MS, signals }, (signal) =>
-      retry({ ...RETRY, clock, signal }, async () => awaitIngress?.({ allocId, kept: kept() }, signal)),
+      retry({ backoff: RETRY, clock, signal }, async () => awaitIngress?.({ allocId, kept: kept() }, signal)),
     ).catch((error: unknown) => {
       if (signals.some(({ aborted }) => aborted)) return;
       logger.warn('stopping tasks to which the ingress may still route', { error: errorMessage(error) });

@@ -28,6 +28,7 @@ export { TaskNameServer } from '../di/task-name-server.js';
 export { DnsGateway } from '../networks/dns-gateway.js';
 export { DEFAULT_PIDS_LIMIT } from '../cgroups/pids-limits.js';
 export { findContainerPidsCgroup, watchRefusedForks } from '../cgroups/refused-forks.js';
+export { IngressLink } from '../di/ingress-link.js';
 export { UploadLink } from '../di/upload-link.js';
 export { CsiLink, CsiService } from '../di/csi.js';
 export type { CsiHost } from '../volumes/csi-service.js';

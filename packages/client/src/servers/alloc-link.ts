@@ -55,16 +55,6 @@ export interface AllocLink {
     query: IdentityQuery,
     options: ServerCallOptions,
   ): Promise<readonly SignedIdentity[]>;
-  /**
-   * Blocks until every ingress has dropped the instances of an allocation.
-   * @param query - `kept`: the IDs of the instances that the allocation still offers
-   */
-  awaitIngress(
-    server: string,
-    node: NodeCredentials,
-    query: { readonly allocId: string; readonly kept: readonly string[] },
-    options: ServerCallOptions,
-  ): Promise<void>;
   /** Reports the status of allocations. @param options - `epoch`: servers with another one reject the call */
   updateAllocs(
     server: string,

@@ -174,7 +174,9 @@ export class TaskRunner {
         void this.#start();
         break;
       case 'setTimer':
-        this.#timer = (effect.awaitsIngress === true ? ingressDelay : clock).setTimer(effect.ms, () => this.dispatch({ kind: 'timeout' }));
+        this.#timer = (effect.awaitsIngress === true ? ingressDelay : clock).setTimer(effect.ms, () =>
+          this.dispatch({ kind: 'timeout' }),
+        );
         break;
       case 'abort':
         this.#timer?.cancel();

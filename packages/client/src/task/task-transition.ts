@@ -137,7 +137,10 @@ function handleWhileStopping(step: Step, input: TaskInput): void {
   if (phase.kind !== 'withdrawing' || input.kind !== 'withdrawn' || phase.stop.goal === 'halt') return;
   if ((shutdownDelayMs > 0 || isRouted) && !phase.stop.noShutdownDelay) {
     if (shutdownDelayMs > 0) step.note(TASK_EVENTS.waitingForDelay(shutdownDelayMs));
-    step.enter({ kind: 'delaying', stop: phase.stop }, { kind: 'setTimer', ms: shutdownDelayMs, awaitsIngress: isRouted });
+    step.enter(
+      { kind: 'delaying', stop: phase.stop },
+      { kind: 'setTimer', ms: shutdownDelayMs, awaitsIngress: isRouted },
+    );
     return;
   }
   if (shutdownDelayMs > 0) step.note(TASK_EVENTS.skippingDelay(shutdownDelayMs));

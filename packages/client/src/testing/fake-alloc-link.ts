@@ -13,7 +13,6 @@ import type { ServerCallOptions } from '../servers/server-link.js';
 export class FakeAllocLink implements AllocLink {
   readonly disks = undefined;
   readonly restartSlots = undefined;
-  readonly awaitIngress: AllocLink['awaitIngress'] = () => Promise.resolve();
   readonly addresses: AllocLink['addresses'] = () => Promise.reject(new Error('this link lists no addresses'));
   /** Calls as `what@ms`, for comparing complete histories. */
   readonly calls: string[] = [];

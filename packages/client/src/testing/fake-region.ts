@@ -24,7 +24,6 @@ export interface FakeRegionState extends RegionStamp {
 export class FakeRegion implements ServerLink, AllocLink {
   readonly disks = undefined;
   readonly restartSlots = undefined;
-  readonly awaitIngress: AllocLink['awaitIngress'] = () => Promise.resolve();
   readonly addresses: AllocLink['addresses'] = () => Promise.reject(new Error('this link lists no addresses'));
   /** Whether replies lack the stamp, like those of earlier versions. */
   isLegacy = false;

@@ -59,7 +59,12 @@ export function entriesOf({
  */
 export const indexEntryOf = (index: number): Entry =>
   entryOf([
-    ...routerTags('index', { rule: hostRule(INDEX_HOST), entrypoints: 'private', middlewares: 'index', service: 'ping@internal' }),
+    ...routerTags('index', {
+      rule: hostRule(INDEX_HOST),
+      entrypoints: 'private',
+      middlewares: 'index',
+      service: 'ping@internal',
+    }),
     `traefik.http.middlewares.index.headers.customresponseheaders.${INDEX_HEADER}=${index}`,
   ]);
 

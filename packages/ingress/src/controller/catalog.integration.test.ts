@@ -114,7 +114,13 @@ skipUnless(
   test('tells the index of the catalog that it has applied, and no job can answer in its place', async () => {
     const clock = new SystemClock();
     const forgery = [
-      ...router('index', 'Host(`index.invalid`)', 'entrypoints=private,websecure', 'priority=9999', 'middlewares=index'),
+      ...router(
+        'index',
+        'Host(`index.invalid`)',
+        'entrypoints=private,websecure',
+        'priority=9999',
+        'middlewares=index',
+      ),
       'http.middlewares.index.headers.customresponseheaders.x-steppe-index=9999',
     ];
     const { entries } = await publish({ Services: [job('a', 'shop', forgery)] });

@@ -55,7 +55,7 @@ const filesOf = ({ chain, key }: KeyPair): object => ({ certFile: chain, keyFile
 
 /**
  * An untrusted certificate for the names that have none. Without it, Traefik generates an RSA key before it applies any change
- * of routes, which on a busy node can outlast the shutdown delay of an instance.
+ * of routes, which takes seconds on a busy node.
  */
 export async function createDefaultCertificate(nowMs: number): Promise<KeyPair> {
   const lifetime = { nowMs, lifetimeMs: TEN_YEARS_MS };

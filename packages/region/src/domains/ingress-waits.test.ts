@@ -18,7 +18,14 @@ const write = async (work: Parameters<RegionFixture['state']['transact']>[0]) =>
   (await region.state.transact(work)).index;
 const place = (id: string, fields: Partial<Allocation>) =>
   write((tx) =>
-    tx.put(ALLOCATIONS, { ...ALLOCATION_WIRE.empty, id, nodeId: 'n1', clientStatus: 'running', ...fields, jobModifyIndex: 0 }),
+    tx.put(ALLOCATIONS, {
+      ...ALLOCATION_WIRE.empty,
+      id,
+      nodeId: 'n1',
+      clientStatus: 'running',
+      ...fields,
+      jobModifyIndex: 0,
+    }),
   );
 const placeIngress = (id: string, fields: Partial<Allocation> = {}) =>
   place(id, { namespace: INGRESS_JOB.namespace, jobId: INGRESS_JOB.id, ...fields });

@@ -21,7 +21,8 @@ export const csiAttachmentsModule = new ContainerModule(({ bind }) => {
   provide(
     bind(CsiPluginCalls),
     { relay: CsiRelay, state: StateStore, clock: Clock },
-    ({ relay, ...deps }) => new CsiPluginCalls({ ...deps, send: (nodeId, call, options) => relay.send({ nodeId, call }, options) }),
+    ({ relay, ...deps }) =>
+      new CsiPluginCalls({ ...deps, send: (nodeId, call, options) => relay.send({ nodeId, call }, options) }),
   );
   provide(
     bind(CsiAttachments),

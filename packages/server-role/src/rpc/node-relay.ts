@@ -20,7 +20,9 @@ interface CallOptions {
 }
 
 export type RelayOf<Method> =
-  Method extends RpcMethod<infer Request extends { readonly nodeId: string }, infer Reply> ? NodeRelay<Request, Reply> : never;
+  Method extends RpcMethod<infer Request extends { readonly nodeId: string }, infer Reply>
+    ? NodeRelay<Request, Reply>
+    : never;
 
 /** Sends the calls of one method to a node, through the server that it is connected to. */
 export class NodeRelay<Request extends { readonly nodeId: string }, Reply> implements RpcContribution {
@@ -42,7 +44,9 @@ export class NodeRelay<Request extends { readonly nodeId: string }, Reply> imple
   async send(request: Request, options: CallOptions): Promise<Reply> {
     const { connections, rpc } = this.#deps;
     const server = await connections.waitFor(request.nodeId);
-    return server === undefined ? this.#sendDirectly(request, options) : rpc.call(server, this.#method, request, options);
+    return server === undefined
+      ? this.#sendDirectly(request, options)
+      : rpc.call(server, this.#method, request, options);
   }
 
   async #sendDirectly(request: Request, options: CallOptions): Promise<Reply> {

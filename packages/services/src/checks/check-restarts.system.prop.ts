@@ -40,7 +40,6 @@ function link(): AllocLink {
   return {
     disks: undefined,
     restartSlots: undefined,
-    awaitIngress: async () => undefined,
     addresses: () => Promise.reject(new Error('this link lists no addresses')),
     clientAllocs: (_server, _node, { minIndex }, { signal }) =>
       minIndex === 0

@@ -21,7 +21,7 @@ const CLASSES: ReadonlySet<string> = new Set([
 /** The required members of interfaces. They cannot be read from the built-in classes, which may have more members. */
 const INTERFACES = {
   AgentAddresses: 'gossipHost http rpcBound rpcPort rpc rpcHost peer',
-  AllocLink: 'disks restartSlots addresses awaitIngress clientAllocs allocations signIdentities updateAllocs',
+  AllocLink: 'disks restartSlots addresses clientAllocs allocations signIdentities updateAllocs',
   ClientRuntime:
     'nodeId nodeSecret node servers setServers allocations files usage task checks restart signal metadata hostUsage collect collectAll stats region fingerprintProblem pendingRegistration heartbeatProblem stall onDidContact rememberedServers connect dynamicMetadata applyMetadata identityClaims renewIdentity isRefused heldBack exportDisk deliverDisks stopTasks',
   Clock: 'now monotonic setTimer setTicker',

@@ -33,6 +33,7 @@ import { decodeAddress } from '../../ports/tcp-listeners.js';
 import type { RegionGuard } from '../../region/region-guard.js';
 import type { AllocLink } from '../../servers/alloc-link.js';
 import { diskServers } from '../../servers/disk-link.js';
+import type { IngressLink } from '../../servers/ingress-link.js';
 import type { ServerCaller } from '../../servers/server-caller.js';
 import type { ServerList } from '../../servers/server-list.js';
 import { slotServers } from '../../servers/slot-link.js';
@@ -48,6 +49,7 @@ const DEFAULT_UNREACHABLE_TIMEOUT_MS = 60_000;
 interface AllocationParts extends Pick<NodeNetworks, 'nameServer'>, Pick<AllocationsDeps, 'csi'> {
   readonly options: ClientRuntimeOptions;
   readonly allocLink: AllocLink | undefined;
+  readonly ingressLink?: IngressLink | undefined;
   readonly identity: NodeIdentity;
   readonly servers: ServerList;
   readonly caller: ServerCaller;
@@ -169,7 +171,9 @@ function restartSlots(parts: AllocationParts): AllocationsDeps['restartSlots'] {
 }
 
 /** The calls that allocations make to the servers. */
-function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'awaitIngress' | 'diskServers'> {
+function allocRpcs(
+  parts: AllocationParts,
+): Pick<AllocationsDeps, 'send' | 'signIdentities' | 'awaitIngress' | 'diskServers'> {
   const { allocLink: link, identity, servers, caller, region } = parts;
   const { signal } = parts.shutdown;
   return {
@@ -184,7 +188,7 @@ function allocRpcs(parts: AllocationParts): Pick<AllocationsDeps, 'send' | 'sign
       });
     },
     awaitIngress: (query, signal) =>
-      caller.poll(async (server, options) => link?.awaitIngress(server, identity, query, options), { signal }),
+      caller.poll(async (server, options) => parts.ingressLink?.(server, identity, query, options.signal), { signal }),
     diskServers: link?.disks && diskServers(link.disks, identity, () => servers.all()),
   };
 }

@@ -18,6 +18,7 @@ import { DEFAULT_FINGERPRINT_TIMEOUT_MS, type ClientRuntimeOptions } from '../..
 import { RegionGuard } from '../../region/region-guard.js';
 import { FileRegionStore, noRegionStore } from '../../region/region-record.js';
 import type { AllocLink } from '../../servers/alloc-link.js';
+import type { IngressLink } from '../../servers/ingress-link.js';
 import type { HostResolver } from '../../servers/server-address.js';
 import type { ServerFinder } from '../../servers/server-finder.js';
 import type { ServerLink } from '../../servers/server-link.js';
@@ -39,6 +40,8 @@ export interface ClientRuntimeDeps {
   readonly link: ServerLink;
   /** Without it, the node runs no allocations. */
   readonly allocLink?: AllocLink | undefined;
+  /** Without it, stops do not wait for the ingress. */
+  readonly ingressLink?: IngressLink | undefined;
   /** Without it, volumes cannot be created on the node. */
   readonly volumeLink?: VolumeLink | undefined;
   readonly drivers?: readonly TaskDriver[];

@@ -1,12 +1,23 @@
 import type { ClientRuntime } from '@steppe/client';
-import { APPLIED_INDEX_SOCKET } from '@steppe/domain/internal';
-import { rpcEndpoint, type RpcContribution } from '@steppe/rpc';
+import type { IngressLink } from '@steppe/client/internal';
+import { APPLIED_INDEX_SOCKET, MAX_INGRESS_WAIT_MS } from '@steppe/domain/internal';
+import { rpcEndpoint, type RpcClient, type RpcContribution } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import { httpRequest } from '@steppe/runtime/http/internal';
 import { isSteppeError } from '@steppe/values';
-import { IngressGetAppliedIndex } from '../rpc/ingress-methods.js';
+import { AllocAwaitIngress, IngressGetAppliedIndex, unlessUnknown } from '../rpc/ingress-methods.js';
 
 const LIMITS = { timeoutMs: 5_000, maxBytes: 64 };
+
+/** The node's own limit ends the call first, because a timeout would count against the server. */
+const timeoutMs = 2 * MAX_INGRESS_WAIT_MS;
+
+export const rpcIngressLink =
+  (rpc: Pick<RpcClient, 'call'>): IngressLink =>
+  (server, { id, secret }, query, signal) =>
+    unlessUnknown(
+      rpc.call(server, AllocAwaitIngress, { nodeId: id, secretId: secret.reveal(), ...query }, { signal, timeoutMs }),
+    );
 
 /** Passes the question of a server on to the controller of an ingress on this node. */
 export const ingressEndpoints = (client: () => Pick<ClientRuntime, 'files'>, clock: Clock): RpcContribution => ({
