@@ -44,20 +44,22 @@ function jobOf(version: string): object {
 /** Resolves with the version that has answered, or with `undefined` if the request has failed. */
 const visit = (): Promise<string | undefined> =>
   new Promise((resolve) => {
-    get({ host: '127.0.0.1', rejectUnauthorized: false, headers: { host: DOMAIN } }, (response) =>
-      text(response).then(
-        (body) => resolve(response.statusCode === 200 ? body : undefined),
-        () => resolve(undefined),
-      ),
+    get(
+      { host: '127.0.0.1', rejectUnauthorized: false, headers: { host: DOMAIN } },
+      (response) =>
+        void text(response).then(
+          (body) => resolve(response.statusCode === 200 ? body : undefined),
+          () => resolve(undefined),
+        ),
     ).on('error', () => resolve(undefined));
   });
 
 /** Resolves when only the new version runs, and the ingress routes to it. */
 async function deploy(server: BuiltAgent, version: string): Promise<void> {
   await server.json('/v1/jobs', { method: 'PUT', body: { Job: jobOf(version) } });
-  const { Version } = (await server.json(`/v1/job/${APP}`)) as { readonly Version: number };
+  const { Version } = await server.json<{ readonly Version: number }>(`/v1/job/${APP}`);
   const isDone = async (): Promise<boolean> => {
-    const all = (await server.json(`/v1/job/${APP}/allocations`)) as { ClientStatus: string; JobVersion: number }[];
+    const all = await server.json<{ ClientStatus: string; JobVersion: number }[]>(`/v1/job/${APP}/allocations`);
     const running = all.filter(({ ClientStatus }) => ClientStatus === 'running');
     return running.length === 1 && running.every(({ JobVersion }) => JobVersion === Version);
   };

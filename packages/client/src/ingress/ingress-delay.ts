@@ -29,7 +29,7 @@ export class IngressDelay {
   }
 
   /** Like `Clock.setTimer`, for a shutdown delay after routed services have been withdrawn. */
-  setTimer(delayMs: number, callback: () => void): Timer {
+  setTimer(delayMs: number, onOver: () => void): Timer {
     const { clock } = this.#deps;
     const cancelled = new AbortController();
     const { signal } = cancelled;
@@ -37,7 +37,7 @@ export class IngressDelay {
       sleep(clock, Math.max(0, delayMs - INGRESS_SHARE_MS), { signal }),
     );
     Promise.all([sleep(clock, delayMs, { signal }), drained]).then(
-      () => signal.aborted || callback(),
+      () => signal.aborted || onOver(),
       () => undefined,
     );
     return { cancel: () => cancelled.abort() };
