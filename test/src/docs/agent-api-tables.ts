@@ -26,26 +26,27 @@ export const documentedPaths = (page: string): readonly string[] =>
 export const withEndpointTables = (page: string, routes: readonly AnyHttpRoute[]): string =>
   page.replaceAll(GENERATED, (_, path) => endpointTables(routes.filter((each) => each.path === path)));
 
-/** The methods of one path, then the table of their parameters. */
+/** The tables of one path: its methods, then their parameters. */
 function endpointTables(routes: readonly AnyHttpRoute[]): string {
+  const requests = routes.map((route) => [
+    methodsOf(route),
+    `\`${route.path}\``,
+    permissionsOf(route) ?? '–',
+    answererOf(route),
+  ]);
   const fields = routes.flatMap((route) => fieldRows(route, routes.length > 1 ? ` of ${route.methods[0]}` : ''));
   return [
-    ...routes.map(requestLine),
+    table(['Method', 'Path', 'Permission', 'Answered by'], requests),
     ...(fields.length === 0 ? [] : [table(['Parameter', 'In', 'Type', 'Description'], fields)]),
   ].join('\n');
 }
 
-function requestLine(route: AnyHttpRoute): string {
-  const methods = route.methods === 'any' ? 'Any method at' : methodsOf(route);
-  return `${methods} \`${route.path}\` requires ${permissionsOf(route) ?? 'no permission'}.${answererOf(route)}\n`;
-}
-
-/** Says only what differs from the page's default: the named agent, or else the receiving one. */
 function answererOf(route: AnyHttpRoute): string {
   const { answeredBy: rule } = route;
-  if (rule?.kind !== 'agent') return ` It is answered by ${answeredBy(route)}.`;
-  const fallback = rule.unnamed === 'server' ? ' If it names no agent, a server answers.' : '';
-  return `${fallback}${route.role === undefined ? '' : ` The agent must be a ${route.role.needs}.`}`;
+  if (rule?.kind !== 'agent') return answeredBy(route);
+  const fallback = rule.unnamed === 'server' ? ', or else a server' : '';
+  const role = route.role === undefined ? '' : `, which must be a ${route.role.needs}`;
+  return `the [named agent](#reaching-another-agent)${fallback}${role}`;
 }
 
 function fieldRows({ describes = {} }: AnyHttpRoute, suffix: string): readonly (readonly string[])[] {

@@ -26,45 +26,12 @@ export function withPermissionTable(page: string, routes: readonly AnyHttpRoute[
   return page.replace(table, () => permissionTable(routes));
 }
 
-interface Row {
-  readonly methods: string;
-  readonly paths: string;
-  readonly permission: string;
-  /** Empty for the leader, which the page names as the default. */
-  readonly answerer: string;
-}
-
 function permissionTable(routes: readonly AnyHttpRoute[]): string {
   const rows = routes
     .filter(({ describes }) => describes?.isRefused !== true)
-    .toSorted((a, b) => a.path.localeCompare(b.path) || methodsOf(a).localeCompare(methodsOf(b)))
-    .map(rowOf);
-  const byPath = mergeRows(rows, 'methods', ({ paths }) => paths);
-  const lines = mergeRows(byPath, 'paths', ({ methods, paths }) => `${methods} ${resourceOf(paths)}`).map(
-    ({ methods, paths, permission, answerer }) => `| ${methods} | ${paths} | ${permission} | ${answerer} |`,
-  );
-  return ['| Method | Path | Required permission | Answered by |', '|---|---|---|---|', ...lines, ''].join('\n');
-}
-
-const rowOf = (route: AnyHttpRoute): Row => ({
-  methods: methodsOf(route),
-  paths: `\`${route.path}\``,
-  permission: permissionCell(route),
-  answerer: answeredBy(route).replace(/^the leader$/, ''),
-});
-
-/** `job` for both `/v1/jobs` and `/v1/job/:id+/summary`. */
-const resourceOf = (path: string): string => (/\/v1\/([\w-]+)/.exec(path)?.[1] ?? path).replace(/s$/, '');
-
-/** Joins a column of the rows that have the same key, permission and answerer, at the place of the first. */
-function mergeRows(rows: readonly Row[], column: 'methods' | 'paths', keyOf: (row: Row) => string): readonly Row[] {
-  const merged = new Map<string, Row>();
-  for (const row of rows) {
-    const key = [keyOf(row), row.permission, row.answerer].join('|');
-    const first = merged.get(key);
-    merged.set(key, first === undefined ? row : { ...first, [column]: `${first[column]}, ${row[column]}` });
-  }
-  return [...merged.values()];
+    .map((route) => `| ${methodsOf(route)} | \`${route.path}\` | ${permissionCell(route)} | ${answeredBy(route)} |`)
+    .toSorted((a, b) => pathOf(a).localeCompare(pathOf(b)) || a.localeCompare(b));
+  return ['| Method | Path | Required permission | Answered by |', '|---|---|---|---|', ...rows, ''].join('\n');
 }
 
 /** What every route needs that stores a job. The page explains it once. */
@@ -79,3 +46,5 @@ const permissionCell = (route: AnyHttpRoute): string =>
   (permissionsOf(route) ?? '–')
     .replace(JOB_VOLUMES.join(', '), '*job volumes*')
     .replace(JOB_VOLUMES.join(', for a revert '), '*job volumes*');
+
+const pathOf = (row: string): string => /`([^`]+)`/.exec(row)?.[1] ?? '';

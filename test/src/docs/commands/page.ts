@@ -23,8 +23,7 @@ const table = (head: readonly string[], rows: readonly (readonly string[])[]): s
 const flagCell = ([name, { kind, value = kind === 'int' ? 'n' : 'value' }]: Flag): string =>
   code(kind === 'bool' ? `-${name}` : `-${name}=<${value}>`);
 
-const hasNoEffect = ([, { usage }]: Flag): boolean =>
-  usage === 'no effect' || usage.startsWith('accepted for compatibility');
+const hasNoEffect = ([, { usage }]: Flag): boolean => usage === 'no effect';
 
 const isConnectionFlag = ([, spec]: Flag): boolean => CONNECTION_FLAGS.some(([, common]) => common === spec);
 
@@ -34,7 +33,7 @@ const flagRow = (flag: Flag): readonly string[] => [flagCell(flag), escaped(flag
 
 const isSameFlag = (a: Flag, b: Flag): boolean => a[1].usage === b[1].usage && flagCell(a) === flagCell(b);
 
-const MIN_COMMON_USES = 4;
+const MIN_COMMON_USES = 5;
 
 /** The flags that many commands share. A name with several meanings gets its most frequent one. */
 function findCommonFlags(commands: readonly LoadedCommand[]): readonly Flag[] {
@@ -48,53 +47,23 @@ function findCommonFlags(commands: readonly LoadedCommand[]): readonly Flag[] {
   return [...new Map(frequentLast.map(({ flag }) => flag))].toSorted(([a], [b]) => (a < b ? -1 : 1));
 }
 
-/** A command, with the flags that the table of its section describes. */
-interface CommandTable {
-  readonly name: string;
-  readonly flags: readonly Flag[];
-}
-
-const MIN_BORROWED_FLAGS = 2;
-
-const isAmong = (flag: Flag, flags: readonly Flag[]): boolean => flags.some((other) => isSameFlag(flag, other));
-
-const anchorOf = (name: string): string => `#${name.replaceAll(' ', '-')}`;
-
-const flagList = (label: string, flags: readonly Flag[]): readonly string[] =>
-  flags.length === 0 ? [] : [`${label}: ${flags.map(([name]) => code(`-${name}`)).join(', ')}.`];
-
-/** The earlier table that describes most of these flags, with only those flags. */
-const findLender = (flags: readonly Flag[], earlier: readonly CommandTable[]): CommandTable | undefined =>
-  earlier
-    .map((other) => ({ name: other.name, flags: flags.filter((flag) => isAmong(flag, other.flags)) }))
-    .filter((other) => other.flags.length >= MIN_BORROWED_FLAGS)
-    .toSorted((a, b) => b.flags.length - a.flags.length)[0];
-
-function commandSection(
-  { name, alias, flags, takes, help }: LoadedCommand,
-  common: readonly Flag[],
-  earlier: readonly CommandTable[],
-): CommandTable & { readonly text: string } {
+function commandText({ name, alias, flags, takes, help }: LoadedCommand, common: readonly Flag[]): string {
+  const isCommon = (flag: Flag): boolean => common.some((other) => isSameFlag(flag, other));
   const all: readonly Flag[] = Object.entries(flags);
-  const connectionCount = all.filter(isConnectionFlag).length;
-  const connects = connectionCount === CONNECTION_FLAGS.length;
+  const connects = all.filter(isConnectionFlag).length === CONNECTION_FLAGS.length;
   const own = connects ? all.filter((flag) => !isConnectionFlag(flag)) : all;
-  const shared = own.filter((flag) => isAmong(flag, common));
-  const special = own.filter((flag) => !hasNoEffect(flag) && !isAmong(flag, common));
-  const lender = findLender(special, earlier);
-  const described = special.filter((flag) => !isAmong(flag, lender?.flags ?? []));
-  const exception = connectionCount === 0 ? 'No connection flags.' : 'Only the connection flags below.';
-  const text = [
+  const rows = own.filter((flag) => !hasNoEffect(flag) && !isCommon(flag)).map(flagRow);
+  const shared = own.filter(isCommon).map(([flag]) => code(`-${flag}`));
+  const ignored = own.filter(hasNoEffect).map(([flag]) => code(`-${flag}`));
+  const usage = ['steppe', name, connects ? '[connection flags]' : '', own.length > 0 ? '[flags]' : '', takes];
+  return [
     `### ${name}`,
-    code(['steppe', name, takes].join(' ').trim()),
+    code(usage.filter((word) => word !== '').join(' ')),
     `${escaped(help)}${alias === undefined ? '' : ` Alias: \`steppe ${alias}\`.`}`,
-    ...(connects ? [] : [exception]),
-    ...(described.length > 0 ? [table(['Flag', 'Effect'], described.map(flagRow))] : []),
-    ...(lender === undefined ? [] : flagList(`As for [${lender.name}](${anchorOf(lender.name)})`, lender.flags)),
-    ...flagList('[Common flags](#common-flags)', shared),
-    ...flagList('Accepted without effect', own.filter(hasNoEffect)),
+    ...(rows.length > 0 ? [table(['Flag', 'Effect'], rows)] : []),
+    ...(shared.length > 0 ? [`[Common flags](#common-flags): ${shared.join(', ')}.`] : []),
+    ...(ignored.length > 0 ? [`Accepted without effect: ${ignored.join(', ')}.`] : []),
   ].join('\n\n');
-  return { name, flags: described, text };
 }
 
 const groupOf = ({ name }: CommandEntry): string => name.replace(/ .*/, '');
@@ -106,20 +75,18 @@ async function commandTexts(): Promise<string> {
   // One at a time: Jest cannot link modules for concurrent imports.
   for (const entry of SORTED) commands.push({ ...(await entry.load()), ...entry });
   const common = findCommonFlags(commands);
-  const sections: ReturnType<typeof commandSection>[] = [];
-  for (const command of commands) sections.push(commandSection(command, common, sections));
   return [
     '## Common flags',
     'A command takes only those that its section names.',
     table(['Flag', 'Effect'], common.map(flagRow)),
     '## All commands',
-    ...sections.map(({ text }) => text),
+    ...commands.map((command) => commandText(command, common)),
   ].join('\n\n');
 }
 
 function indexRow([group, entries]: readonly [string, readonly CommandEntry[]]): readonly string[] {
   const link = ({ name }: CommandEntry): string =>
-    `[${name === group ? name : name.slice(group.length + 1)}](${anchorOf(name)})`;
+    `[${name === group ? name : name.slice(group.length + 1)}](#${name.replaceAll(' ', '-')})`;
   const own = entries.find(({ name }) => name === group);
   return [
     own === undefined ? group : link(own),
@@ -152,7 +119,7 @@ ${table(['Command', 'Purpose', 'Subcommands'], indexRows())}
 
 ## Connection flags
 
-Every command takes these flags, unless its section says otherwise. Flags go before the arguments. A flag overrides its environment variable.
+Commands that call an agent take these flags. A flag overrides its environment variable.
 
 ${table(['Flag', 'Variable', 'Effect'], connectionRows())}
 
