@@ -23,6 +23,7 @@ import { useEffect, useRef } from 'preact/hooks';
 import { useOutage } from './data/use-outage.js';
 import { Jobs } from './pages/jobs.js';
 import { Overview } from './pages/overview.js';
+import { byShortId } from './parts/by-short-id.js';
 import { Callout } from './parts/callout.js';
 
 /** An entry of the navigation, built in or contributed. */
@@ -69,7 +70,10 @@ export const BUILT_IN: readonly Section[] = [
     aliases: ['Clients'],
     page: later(async () => (await import('./pages/nodes.js')).Nodes),
     more: {
-      '/clients/:id': later(async () => (await import('./pages/node.js')).Node),
+      '/clients/:id': byShortId(
+        'node',
+        later(async () => (await import('./pages/node.js')).Node),
+      ),
     },
   },
   {
@@ -119,7 +123,10 @@ export const BUILT_IN: readonly Section[] = [
     more: {
       '/jobs/run': later(async () => (await import('./pages/new-job.js')).NewJob),
       '/jobs/:id': later(async () => (await import('./pages/job.js')).Job),
-      '/allocations/:id': later(async () => (await import('./pages/allocation.js')).Allocation),
+      '/allocations/:id': byShortId(
+        'allocation',
+        later(async () => (await import('./pages/allocation.js')).Allocation),
+      ),
     },
   },
   {
@@ -142,7 +149,10 @@ export const BUILT_IN: readonly Section[] = [
     key: 'e',
     page: later(async () => (await import('./pages/evaluations.js')).Evaluations),
     more: {
-      '/evaluations/:id': later(async () => (await import('./pages/evaluation.js')).Evaluation),
+      '/evaluations/:id': byShortId(
+        'evaluation',
+        later(async () => (await import('./pages/evaluation.js')).Evaluation),
+      ),
     },
   },
   {

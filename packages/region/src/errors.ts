@@ -17,6 +17,7 @@ import { WORKLOAD_ERROR_TEXTS } from './workload/errors.js';
 
 /** Error texts of a region by code, as API clients know them. Each directory declares its own. */
 export const REGION_ERRORS = {
+  CAS_CONFLICT: (reason: string) => reason,
   NO_LEADER: 'No cluster leader',
   PERMISSION_DENIED: 'Permission denied',
   ...ACL_ERROR_TEXTS,

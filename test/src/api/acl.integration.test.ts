@@ -102,7 +102,13 @@ describe('policies', () => {
       'Invalid namespace name: ',
     ],
     ['incomplete job ACL', 'a', { Name: 'a', JobACL: { JobID: 'j' } }, 400, 'namespace must be set to set job ID'],
-    ['name', 'a_b', { Name: 'a_b' }, 400, "policy 0 invalid: 1 error occurred:\n\t* invalid name 'a_b'\n\n"],
+    [
+      'name',
+      'a_b',
+      { Name: 'a_b' },
+      400,
+      "policy 0 invalid: 1 error occurred:\n\t* invalid name 'a_b': a name has 1 to 128 letters, digits and dashes\n\n",
+    ],
     ['description', 'a', { Name: 'a', Description: 'x'.repeat(257) }, 400, 'description longer than 256'],
     ['wrong type', 'a', { Name: 'a', Rules: 7 }, 400, 'Rules'],
   ])('%s: %s %j is %i', async (_, name, body, status, text) => {
@@ -430,7 +436,7 @@ describe('roles', () => {
       text: 'role with name twice already exists',
     });
     expect((await put('/v1/acl/role', { Name: 'a_b' })).text).toBe(
-      "role 0 invalid: 2 errors occurred:\n\t* invalid name 'a_b'\n\t* at least one policy should be specified\n\n",
+      "role 0 invalid: 2 errors occurred:\n\t* invalid name 'a_b': a name has 1 to 128 letters, digits and dashes\n\t* at least one policy should be specified\n\n",
     );
     expect((await put('/v1/acl/role', { ...role, ID: UNKNOWN_ID })).text).toBe(`cannot find role ${UNKNOWN_ID}`);
   });

@@ -126,7 +126,7 @@ test.each([
 test.each([
   [
     { Name: 'a b', TokenLocality: 'x', Type: 'jwt', Config: null, MaxTokenTTL: '3h' },
-    "auth method 0 invalid: 5 errors occurred:\n\t* invalid name 'a b'\n\t* invalid token locality 'x'\n" +
+    "auth method 0 invalid: 5 errors occurred:\n\t* invalid name 'a b': a name has 1 to 128 letters, digits and dashes\n\t* invalid token locality 'x'\n" +
       "\t* invalid token type 'jwt'\n\t* invalid config: missing auth method Config\n" +
       "\t* invalid MaxTokenTTL value '3h0m0s' (should be between 1ms and 2h0m0s)\n\n",
   ],

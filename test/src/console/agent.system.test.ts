@@ -36,6 +36,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of an agent in the
       await page.getByRole('spinbutton', { name: 'Workers' }).fill('1');
       await press(page, 'Change');
       await page.getByText('1 worker is running.').waitFor();
+      await page.getByText('A change lasts until the agent restarts.').waitFor();
     }));
 
   test('shows the memory, and CPU, heap and block profiles', () =>
@@ -67,6 +68,16 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of an agent in the
         .waitFor();
       over.abort();
       await asked;
+    }));
+
+  test('shows true figures if a second profile lacks the function that is zoomed in on', () =>
+    visit('agent?tab=profile', async (page) => {
+      const profiles = ['main;old 3000000\nmain;other 1000000\n', 'main;new 4000000\n'];
+      await page.route('**/pprof/block*', (route) => route.fulfill({ body: profiles.shift() ?? '' }));
+      await press(page, 'Show stalls');
+      await page.getByRole('button', { name: /^old: 75/ }).click();
+      await press(page, 'Show stalls');
+      await page.getByRole('button', { name: /^main: 100\.0 % \(4 ms\), before 100\.0 %/ }).waitFor();
     }));
 
   test('downloads a heap snapshot after a warning', () =>

@@ -80,7 +80,10 @@ describeWith(CHROMIUM, 'chromium is not installed')('allocations and agents in t
     await visit(`allocations/${await waitForAllocation(agent, 'busy')}`, async (page) => {
       await page.getByText(/^p99 [\d.]+ ms, max/).waitFor();
       await press(page, 'Profile CPU');
-      await page.getByRole('button', { name: 'hotSpot /local/main.cjs:1' }).first().waitFor();
+      await page
+        .getByRole('button', { name: /^hotSpot \/local\/main.cjs:1.* % \(\d+ samples?\)/ })
+        .first()
+        .waitFor();
     });
     await agent.json('/v1/job/busy', { method: 'DELETE' });
   });

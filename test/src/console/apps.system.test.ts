@@ -1,5 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
-import { createTempDirectory, writeFiles } from '@steppe/testing';
+import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
 import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
 import { finished, runProgram, steppePath, type CommandResult } from '../kit/programs.js';
@@ -121,9 +121,26 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
       await first.getByRole('button', { name: 'Revert' }).click();
       await first.getByLabel(/Also undo the changes to the stored KEY/).check();
       await first.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
-      await page.getByText('Reverted to version 0.').waitFor();
+      await page.getByText('Reverting to version 0.').waitFor();
     };
     await visitAs(ci, 'jobs/shop@default/versions', use, { expected: /status of 40[03]/ });
+  });
+
+  test('lists a release of code and values, and reverts it with its cron task', async () => {
+    const cron = async (): Promise<string> => JSON.stringify(await agent.json('/v1/job/shop%2Fcron-report'));
+    const manifest = FILES['package.json'].replace('no database', 'other report');
+    writeFiles(project, { 'package.json': manifest, 'values.env': 'KEY=newer' });
+    expect((await steppe(ci, 'deploy', '-env-file=values.env')).code).toBe(0);
+    expect(await cron()).toContain('other report');
+    await visitAs(ci, 'apps/shop@default?tab=releases', async (page) => {
+      await row(page, /serving.*code and values/).waitFor();
+      const first = row(page, /^v0/);
+      await first.getByRole('button', { name: 'Revert' }).click();
+      await first.getByLabel(/Also undo the changes to the stored KEY/).check();
+      await first.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
+      await row(page, /serving.*revert to v0/).waitFor();
+    });
+    await eventually(async () => expect(await cron()).toContain('no database'));
   });
 
   test.each([
@@ -135,5 +152,15 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
     await agent.put(`/v1/acl/policy/${Name}`, { Name, Rules: `namespace "default" { capabilities = ["${Name}"] }` });
     const secret = await secretOf('/v1/acl/token', { Type: 'client', Policies: [Name] });
     await visitAs(secret, path, (page) => page.getByText(text).waitFor());
+  });
+
+  test('names the jobs that a purge leaves, as the command does', async () => {
+    const leftovers = /its other jobs: "shop\/cron-report", "shop\/release"/;
+    await visitAs(ci, 'jobs/shop@default', async (page) => {
+      await confirm(page, 'Stop');
+      await page.getByRole('button', { name: 'Purge' }).click();
+      await page.getByRole('dialog', { name: 'Purge' }).getByText(leftovers).waitFor();
+    });
+    expect((await steppe(ci, 'job', 'stop', '-purge', '-detach', 'shop')).text).toMatch(leftovers);
   });
 });

@@ -81,7 +81,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         await page.getByLabel('Count').fill('2');
         await press(page, 'Scale');
         await page.getByText('2 of 2 running').waitFor();
-        expect(await confirm(page, 'Restart')).toBe(
+        expect(await confirm(page, 'Restart')).toContain(
           'The running tasks of "app" will restart, one allocation at a time.',
         );
         await page.getByText('Restarted 2 allocations.').waitFor();

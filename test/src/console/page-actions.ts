@@ -17,6 +17,15 @@ export async function confirm(part: Page | Locator, name: string): Promise<strin
   return text;
 }
 
+/** Does something that makes the browser ask a question, and answers it. @returns the question */
+export async function answer(page: Page, reply: 'yes' | 'no', act: () => Promise<unknown>): Promise<string> {
+  const asked = page.waitForEvent('dialog').then(async (dialog) => {
+    await (reply === 'yes' ? dialog.accept() : dialog.dismiss());
+    return dialog.message();
+  });
+  return (await Promise.all([asked, act()]))[0];
+}
+
 /** Makes the pages of a list one row long, so that a test needs few objects. */
 export async function shrinkPages(page: Page, list: RegExp): Promise<void> {
   await page.route(list, (route) =>

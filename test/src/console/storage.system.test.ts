@@ -5,7 +5,7 @@ import { setUpConsole, submitJob } from './console-agent.js';
 import { serviceJob } from './console-jobs.js';
 import { textIn } from './code-editor.js';
 import { PHONE } from './console-page.js';
-import { confirm, heading, press } from './page-actions.js';
+import { answer, confirm, heading, press } from './page-actions.js';
 
 interface Variable {
   readonly Items: Readonly<Record<string, string>>;
@@ -89,10 +89,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('what operators store', () =
       await write('shared', { user: 'eve', password: 'old' });
       await page.getByText('Someone else has changed this variable').waitFor();
       expect(await page.getByRole('button', { name: 'Save' }).isDisabled()).toBe(true);
-      // It stays written when the user looks elsewhere.
-      await page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click();
-      await heading(page, 'Jobs').waitFor();
-      await page.goBack();
+      await answer(page, 'no', () => page.getByRole('navigation').getByRole('link', { name: 'Jobs' }).click());
       await press(page, 'Apply your changes to theirs');
       await press(page, 'Save');
       await page.getByRole('button', { name: 'Show user' }).waitFor();

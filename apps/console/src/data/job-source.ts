@@ -1,4 +1,4 @@
-import { UnexpectedResponse, type JobInput, type JobSubmission } from '@steppe/api';
+import { UnexpectedResponse, type Job, type JobInput, type JobSubmission, type TaskGroupInput } from '@steppe/api';
 import { client } from './client.js';
 
 /** A job with the format of its text, as agents keep it. */
@@ -13,6 +13,12 @@ export interface JobFile {
   readonly variables: string;
   /** Namespace of the job, unless the text names another one. */
   readonly namespace: string;
+  /** The job version from which the text was opened, if it was. */
+  readonly base?: JobBase | undefined;
+}
+
+export interface JobBase extends JobKey {
+  readonly version: number;
 }
 
 /** An error in the values of variables, and not in the job file. */
@@ -84,22 +90,70 @@ export const variablesOf = ({ Variables, VariableFlags }: Pick<JobSubmission, 'V
     .filter((text) => text !== '')
     .join('\n');
 
-/** The file that the current version of a job was submitted as; without one, the job in JSON. */
-export async function fetchJobFile(key: JobKey): Promise<JobFile> {
+/** A group whose count is no longer the one in the job's file. */
+export interface ScaledGroup {
+  readonly name: string;
+  readonly written: number;
+  readonly current: number;
+}
+
+/** The count that a group of a parsed file gets. */
+export const writtenCount = ({ Count, Scaling }: TaskGroupInput): number => Count ?? Scaling?.Min ?? 1;
+
+/** Parses a stored file. Returns `undefined` for one that works only on its author's machine, as with `file()`. */
+async function parseSubmission(
+  submission: JobSubmission | undefined,
+  namespace: string,
+): Promise<JobInput | undefined> {
+  if (!submission?.Source) return undefined;
+  try {
+    return (await parseJob({ source: submission.Source, variables: variablesOf(submission), namespace })).job;
+  } catch (error) {
+    if (isParseError(error) || error instanceof InvalidValues) return undefined;
+    throw error;
+  }
+}
+
+/** Finds the groups that were scaled after their file was submitted. A scaling keeps the file as it is. */
+export async function findScaledGroups(
+  job: Job,
+  submission: JobSubmission | undefined,
+): Promise<readonly ScaledGroup[]> {
+  // The first version has not been scaled.
+  const parsed = job.Version === 0 ? undefined : await parseSubmission(submission, job.Namespace);
+  return (parsed?.TaskGroups ?? []).flatMap((group) => {
+    const written = writtenCount(group);
+    const current = job.TaskGroups?.find(({ Name }) => Name === group.Name)?.Count ?? written;
+    return current === written ? [] : { name: group.Name ?? '', written, current };
+  });
+}
+
+/** The text with which a user edits a job. */
+export interface OpenedJob {
+  readonly file: JobFile;
+  /** Whether the job has a file that the servers cannot parse, so that the text is the job in JSON. */
+  readonly needsLocalFiles: boolean;
+}
+
+/** Reads the file that the current version of a job was submitted as. Without a usable one, it is the job in JSON. */
+export async function fetchJobFile(key: JobKey): Promise<OpenedJob> {
   const { namespace } = key;
   const job = await client.get('/v1/job/{id}', key);
+  const base = { ...key, version: job.Version };
   const submission = await fetchSubmission(key, job.Version);
+  const json = { source: JSON.stringify({ Job: job }, undefined, 2), variables: '', namespace, base };
+  if (!submission?.Source) return { file: json, needsLocalFiles: false };
   const uploads = (job.TaskGroups ?? [])
     .flatMap(({ Tasks }) => Tasks ?? [])
     .flatMap(({ Artifacts }) => Artifacts ?? [])
     .filter(({ GetterSource }) => GetterSource.startsWith('upload::'));
-  // A file that names local sources works only on its author's machine.
-  const isSelfContained = uploads.every(({ GetterSource }) => submission?.Source.includes(GetterSource));
-  if (submission !== undefined && submission.Source !== '' && isSelfContained)
-    return { source: submission.Source, variables: variablesOf(submission), namespace };
+  // A token that may not parse jobs cannot submit one either, and only reads the file.
+  const isSelfContained =
+    uploads.every(({ GetterSource }) => submission.Source.includes(GetterSource)) &&
+    (await parseSubmission(submission, namespace).then(Boolean, () => true));
+  if (!isSelfContained) return { file: json, needsLocalFiles: true };
   return {
-    source: JSON.stringify({ Job: job }, undefined, 2),
-    variables: '',
-    namespace,
+    file: { source: submission.Source, variables: variablesOf(submission), namespace, base },
+    needsLocalFiles: false,
   };
 }

@@ -1,4 +1,5 @@
-import { navigate, usePathname } from 'wouter-preact/use-browser-location';
+import { usePathname, type navigate } from 'wouter-preact/use-browser-location';
+import { navigateSafely } from './leave-guard.js';
 
 /** Region of the agent that serves the page, which embeds it in the HTML. */
 export const homeRegion = document.querySelector<HTMLMetaElement>('meta[name=region]')?.content ?? '';
@@ -15,7 +16,7 @@ export function inRegion(href: string): string {
   return `${href}${href.includes('?') ? '&' : '?'}${new URLSearchParams({ region }).toString()}`;
 }
 
-const go: typeof navigate = (to, options) => navigate(inRegion(String(to)), options);
+const go: typeof navigate = (to, options) => navigateSafely(inRegion(String(to)), options);
 
 /** The location hook for the router. */
 export const useLocationInRegion = (): [string, typeof navigate] => [usePathname(), go];

@@ -2,6 +2,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
 import { client } from './client.js';
 import { onSession, token } from './session.js';
+import { Store, useStore } from './store.js';
 
 /** Whether ACLs are enabled. The agent embeds this in the HTML. */
 export const hasAcl = document.documentElement.dataset['acl'] === 'on';
@@ -16,13 +17,22 @@ export type Need =
   | `NsOpAnyOf ${string} ${string}`
   | `Var ${string} ${string} ${'read' | 'write' | 'destroy'}`;
 
-/** Results by request, cached until the token changes. */
+/** Results by request, cached until the token or its rights change. */
 const answers = new Map<Need, Promise<boolean>>();
 let accessor: Promise<string> | undefined;
 onSession(() => {
   answers.clear();
   accessor = undefined;
 });
+
+/** Differs whenever the rights of the token do. */
+const rights = new Store<string | undefined>(undefined);
+
+/** Makes all buttons ask again what the token allows, if the fingerprint of its rights has changed. */
+export function noteRights(fingerprint: string): void {
+  if (rights.value !== undefined && fingerprint !== rights.value) answers.clear();
+  rights.set(fingerprint);
+}
 
 /** Accessor ID of the user's token; empty without one. */
 export function fetchOwnAccessor(): Promise<string> {
@@ -55,6 +65,7 @@ const isRefused = (error: unknown): boolean => error instanceof UnexpectedRespon
 export function useAllowed(need: Need | undefined): boolean {
   const [isOffered, setOffered] = useState(!hasAcl || need === undefined);
   const [session, setSession] = useState(0);
+  const fingerprint = useStore(rights);
   useEffect(() => onSession(() => setSession((count) => count + 1)), []);
   useEffect(() => {
     if (!hasAcl || need === undefined) return setOffered(true);
@@ -65,6 +76,6 @@ export function useAllowed(need: Need | undefined): boolean {
     return () => {
       isLatest = false;
     };
-  }, [need, session]);
+  }, [need, session, fingerprint]);
   return isOffered;
 }

@@ -5,7 +5,7 @@ import { grantsAnything, refusalIn, type Refusal } from './admission.js';
 import { apiAddress, client } from './client.js';
 import { region } from './region.js';
 import { onSession, token } from './session.js';
-import { hasAcl } from './use-allowed.js';
+import { hasAcl, noteRights } from './use-allowed.js';
 
 /** Who the user is, as far as the servers have told. */
 export type Identity =
@@ -59,6 +59,14 @@ async function identify(signal: AbortSignal): Promise<Identity | undefined> {
   }
 }
 
+/** A client token lists only its own policies, including those of its roles, so the list changes with its rights. */
+async function checkRights(identity: Identity, signal: AbortSignal): Promise<void> {
+  if (identity.state === 'signed-in' && identity.self.Type === 'management') return noteRights('management');
+  if (identity.state !== 'signed-in' && identity.state !== 'anonymous') return;
+  const policies = await client.get('/v1/acl/policies', { stale: true }, { signal }).catch(() => undefined);
+  if (policies !== undefined) noteRights(policies.map(({ Name, ModifyIndex }) => `${Name}@${ModifyIndex}`).join());
+}
+
 const assumed = (): Identity => ({ state: hasAcl && token() === '' ? 'pending' : 'unknown' });
 const withoutAnswer = (last: Identity): Identity => (last.state === 'pending' ? { state: 'unknown' } : last);
 
@@ -85,6 +93,7 @@ export function useIdentity(checkKey: string): Identity {
       if (signal.aborted || secret !== token()) return;
       // The same object spares all pages a render.
       setIdentity((last) => (JSON.stringify(found) === JSON.stringify(last) ? last : (found ?? withoutAnswer(last))));
+      if (found !== undefined) await checkRights(found, signal);
     };
     const checkIfVisible = (): void => void (document.hidden || check());
     void check();

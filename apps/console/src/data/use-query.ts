@@ -1,4 +1,5 @@
-import { navigate, useSearch } from 'wouter-preact/use-browser-location';
+import { useSearch } from 'wouter-preact/use-browser-location';
+import { navigateSafely } from './leave-guard.js';
 
 /** Changes parts of the query; an empty string removes one. */
 type Change = (parts: Readonly<Record<string, string>>, options?: { readonly replace: boolean }) => void;
@@ -10,7 +11,10 @@ export function useQuery(): readonly [Readonly<Partial<Record<string, string>>>,
     // Another part of the page may have changed it since.
     const now = Object.fromEntries(new URLSearchParams(location.search));
     const next = Object.entries({ ...now, ...parts }).filter(([, text]) => text !== '');
-    navigate(`${location.pathname}${next.length === 0 ? '' : `?${new URLSearchParams(next).toString()}`}`, options);
+    navigateSafely(
+      `${location.pathname}${next.length === 0 ? '' : `?${new URLSearchParams(next).toString()}`}`,
+      options,
+    );
   };
   return [query, change];
 }

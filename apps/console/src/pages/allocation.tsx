@@ -79,13 +79,18 @@ function Actions({ of: { ID: id, Namespace, ClientStatus } }: Props) {
     return 'Stopping.';
   };
   const restart = async (): Promise<string> => {
-    await client.put('/v1/client/allocation/{id}/restart', { id }, { AllTasks: true });
+    await client.put('/v1/client/allocation/{id}/restart', { id }, {});
     return 'Restarted.';
   };
   return (
     <>
       {ClientStatus === 'running' ? (
-        <Action needs={needs} icon={RotateCw} run={restart} consequence="All tasks will restart on the same node.">
+        <Action
+          needs={needs}
+          icon={RotateCw}
+          run={restart}
+          consequence="The running tasks will restart on the same node."
+        >
           Restart
         </Action>
       ) : null}

@@ -1,6 +1,7 @@
 import { Plus } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { useLive } from '../data/use-live.js';
+import { useLinksInNamespace } from '../data/use-namespace.js';
 import { useOutage } from '../data/use-outage.js';
 import { useQuery } from '../data/use-query.js';
 import { Choice } from '../parts/choice.js';
@@ -24,6 +25,7 @@ export function Jobs() {
   const { text = '', status = '', type = '', namespace = '' } = asked;
   const jobs = useLive('/v1/jobs/health', healthQuery(asked));
   const namespaces = useLive('/v1/namespaces');
+  const inNamespace = useLinksInNamespace();
   const apps = useApps(namespace || '*');
   // A 403 counts as an answer, because some tokens may list jobs but not apps.
   const knowsApps = apps.status === 403 || (apps.value !== undefined && apps.problem === undefined);
@@ -37,7 +39,7 @@ export function Jobs() {
       title="Jobs"
       actions={
         <IfAllowed needs="NsOpAnyOf * submit-job register-job">
-          <Link href="/jobs/run" class="button primary">
+          <Link href={inNamespace('/jobs/run')} class="button primary">
             <Plus />
             Run a job
           </Link>

@@ -1,6 +1,6 @@
 import type { Namespace } from '@steppe/api';
+import { ifUnchanged } from '@steppe/api/internal';
 import { FolderTree, Plus } from 'lucide-preact';
-import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useAllowed } from '../data/use-allowed.js';
@@ -8,6 +8,8 @@ import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from '../parts/action.js';
 import { DataTable, type Column } from '../parts/data-table.js';
+import { Edited, type Opened } from '../parts/editor/edited.js';
+import { useEditor } from '../parts/editor/use-editor.js';
 import { NothingVisible } from '../parts/nothing-visible.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
@@ -15,84 +17,73 @@ import { Field, FormCard } from './access/form-parts.js';
 import { NameLink } from './access/name-links.js';
 import { namesIn } from './access/names-in.js';
 
-/** What a user changes of a namespace. */
-interface Draft {
-  /** The namespace as it is, with the settings that the form does not have; absent for a new one. */
-  readonly from?: Namespace;
-  readonly name: string;
-  readonly description: string;
-  /** Pools that its jobs may use; empty for all. */
-  readonly pools: string;
-}
-
-const EMPTY: Draft = { name: '', description: '', pools: '' };
-
-const draftOf = (from: Namespace): Draft => ({
-  from,
-  name: from.Name,
-  description: from.Description,
-  pools: (from.NodePoolConfiguration?.Allowed ?? []).join(', '),
+const valuesOf = (from: Namespace | undefined) => ({
+  name: from?.Name ?? '',
+  description: from?.Description ?? '',
+  /** The pools that its jobs may use. An empty text allows all. */
+  allowedPools: (from?.NodePoolConfiguration?.Allowed ?? []).join(', '),
 });
 
 /** The field shows only a part of the configuration; the rest stays as it is. */
 function poolConfigurationOf(pools: string, from: Namespace | undefined): Namespace['NodePoolConfiguration'] {
   const before = from?.NodePoolConfiguration ?? null;
-  if (pools === (from === undefined ? '' : draftOf(from).pools)) return before;
+  if (pools === valuesOf(from).allowedPools) return before;
   const Allowed = namesIn(pools);
   const { Default = 'default', Denied = null } = before ?? {};
   if (Allowed.length > 0) return { Default, Allowed, Denied: null };
   return Denied === null && Default === 'default' ? null : { Default, Allowed: null, Denied };
 }
 
-async function save({ from, name, description, pools }: Draft): Promise<void> {
-  const others = from === undefined ? await client.get('/v1/namespaces') : [];
-  if (others.some(({ Name }) => Name === name)) throw new Error(`There is already a namespace "${name}".`);
-  await client.put(
-    '/v1/namespace',
-    {},
-    {
+function NamespaceForm({ from, isDeleted, close }: Opened<Namespace> & { readonly close: () => void }) {
+  const isNew = from === undefined;
+  const editor = useEditor({
+    kind: 'namespace',
+    stored: valuesOf(from),
+    isNew,
+    isDeleted,
+    isRecreatable: true,
+    queryKeys: ['new', 'edit'],
+  });
+  const { name, description, allowedPools } = editor.values;
+  const write = async (): Promise<string> => {
+    const NodePoolConfiguration = poolConfigurationOf(allowedPools, from);
+    const { Capabilities = null, Meta = null, Limits = null } = from ?? {};
+    const namespace = {
       Name: name,
       Description: description,
-      Capabilities: from?.Capabilities ?? null,
-      Meta: from?.Meta ?? null,
-      NodePoolConfiguration: poolConfigurationOf(pools, from),
-    },
-  );
-}
-
-function NamespaceForm({ initial, close }: { readonly initial: Draft; readonly close: () => void }) {
-  const [draft, setDraft] = useState(initial);
-  const { from, name, description, pools } = draft;
-  const set = (key: 'name' | 'description' | 'pools') => (value: string) => setDraft({ ...draft, [key]: value });
+      NodePoolConfiguration,
+      Capabilities,
+      Meta,
+      ...(Limits && { Limits }),
+    };
+    await client.put('/v1/namespace', ifUnchanged(isDeleted ? undefined : from), namespace);
+    return 'Namespace saved.';
+  };
+  // The field cannot show a list of denied pools, and a namespace cannot have both lists.
+  const denied = allowedPools === valuesOf(from).allowedPools ? [] : (from?.NodePoolConfiguration?.Denied ?? []);
   return (
     <div class="namespace-form">
-      <FormCard title={from === undefined ? 'New namespace' : `Edit namespace "${name}"`}>
+      <FormCard
+        title={isNew ? 'New namespace' : `Edit namespace "${name}"`}
+        action={isNew ? 'Create namespace' : 'Save namespace'}
+        isComplete={name !== ''}
+        consequence={
+          denied.length === 0
+            ? undefined
+            : `The allowed node pools replace the list of denied ones: ${denied.join(', ')}.`
+        }
+        {...{ editor, write, close }}
+      >
         <div class="access-fields">
-          {from === undefined ? <Field label="Name" value={name} onInput={set('name')} /> : null}
-          <Field label="Description" value={description} onInput={set('description')} />
+          {isNew ? <Field label="Name" value={name} onInput={editor.set('name')} /> : null}
+          <Field label="Description" value={description} onInput={editor.set('description')} />
           <Field
             label="Allowed node pools"
-            placeholder="All"
+            placeholder={from === undefined || allowedPools !== valuesOf(from).allowedPools ? 'all' : poolsOf(from)}
             hint="Separated by commas"
-            value={pools}
-            onInput={set('pools')}
+            value={allowedPools}
+            onInput={editor.set('allowedPools')}
           />
-        </div>
-        <div class="actions">
-          <Action
-            kind="primary"
-            isDisabled={name === ''}
-            run={async () => {
-              await save(draft);
-              close();
-              return 'Namespace saved.';
-            }}
-          >
-            {from === undefined ? 'Create namespace' : 'Save namespace'}
-          </Action>
-          <button type="button" onClick={close}>
-            Cancel
-          </button>
         </div>
       </FormCard>
     </div>
@@ -156,13 +147,16 @@ export function Namespaces() {
   const [{ edit, new: added }, change] = useQuery();
   const namespaces = useLive('/v1/namespaces');
   const mayChange = useAllowed('PUT /v1/namespace');
-  const edited = namespaces.value?.find(({ Name }) => Name === edit);
-  const draft = added === undefined ? edited && draftOf(edited) : EMPTY;
+  const edited = useLive(mayChange && edit !== undefined ? '/v1/namespace/{name}' : undefined, {
+    name: edit ?? '',
+    hashes: true,
+  });
+  const close = (): void => change({ edit: '', new: '' });
   return (
     <Page
       title="Namespaces"
       actions={
-        mayChange && draft === undefined ? (
+        mayChange && (added ?? edit) === undefined ? (
           <Link href="/namespaces?new=namespace" class="button primary">
             <Plus />
             New namespace
@@ -170,9 +164,13 @@ export function Namespaces() {
         ) : undefined
       }
     >
-      {mayChange && draft !== undefined ? (
-        <NamespaceForm key={draft.name} initial={draft} close={() => change({ edit: '', new: '' })} />
-      ) : null}
+      {!mayChange ? null : added !== undefined ? (
+        <NamespaceForm close={close} />
+      ) : edit === undefined ? null : (
+        <Edited key={edit} live={edited}>
+          {(opened) => <NamespaceForm {...opened} close={close} />}
+        </Edited>
+      )}
       <Shown live={namespaces}>
         {(rows) => (
           <DataTable<Namespace>

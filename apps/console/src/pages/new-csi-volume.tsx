@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../data/client.js';
+import { UNSAVED, useLeaveGuard } from '../data/leave-guard.js';
 import { useLive } from '../data/use-live.js';
+import { useNamespace } from '../data/use-namespace.js';
 import { Action } from '../parts/action.js';
 import { Card } from '../parts/card.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
@@ -37,13 +39,15 @@ export function NewCsiVolume() {
 function Form({ plugins }: { readonly plugins: readonly string[] }) {
   const [form, setForm] = useState<CsiVolumeForm>({
     ...EMPTY_TEXTS,
-    namespace: 'default',
+    namespace: useNamespace() ?? 'default',
     plugin: plugins[0] ?? '',
     source: 'empty',
     modes: [CSI_ACCESS_MODES[0]],
     attachmentMode: 'file-system',
   });
   const [warning, setWarning] = useState<Warning>();
+  const isWritten = Object.entries(form).some(([name, value]) => name in EMPTY_TEXTS && value !== '');
+  const lift = useLeaveGuard(warning === undefined && isWritten ? UNSAVED : undefined);
   const [, go] = useLocation();
   const { id, namespace, source } = form;
   const isExisting = source === 'existing';
@@ -62,6 +66,7 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
       ? await client.put('/v1/volume/csi/{id}', { id, namespace }, body)
       : await client.put('/v1/volume/csi/{id}/create', { id, namespace }, body);
     const href = csiVolumeLink({ ID: id, Namespace: namespace });
+    lift();
     if (Warnings) setWarning({ text: Warnings, href });
     else go(href);
     return undefined;
@@ -108,7 +113,7 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
         <Action kind="primary" run={submit} isDisabled={!isComplete || warning !== undefined}>
           {isExisting ? 'Register' : 'Create'}
         </Action>
-        <Link class="button" href={CSI_VOLUMES_LINK}>
+        <Link class="button" href={CSI_VOLUMES_LINK} onClick={lift}>
           Cancel
         </Link>
       </div>

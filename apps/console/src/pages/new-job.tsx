@@ -1,9 +1,11 @@
 import { FilePlus, FolderOpen, LayoutTemplate } from 'lucide-preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { fetchJobFile, type JobFile } from '../data/job-source.js';
+import { fetchJobFile, type JobBase, type JobFile } from '../data/job-source.js';
+import { UNSAVED, useLeaveGuard } from '../data/leave-guard.js';
 import { capitalized } from '../data/message-text.js';
 import { counted } from '../data/units.js';
 import { problemOf } from '../data/problem-of.js';
+import { useNamespace } from '../data/use-namespace.js';
 import { useQuery } from '../data/use-query.js';
 import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
@@ -29,6 +31,12 @@ function statusOf(file: JobFile, { file: checked, isChecked, inSource, inValues 
   return isChecked ? 'No syntax errors' : 'Not checked';
 }
 
+/** The proposed namespace is for a new job, so a draft keeps its own. */
+function draftIn(namespace: string | undefined): JobFile {
+  const draft = readDraft();
+  return namespace === undefined || isDraft(draft.source) ? draft : { ...draft, namespace };
+}
+
 function OpenFile({ open }: { readonly open: (file: File) => Promise<void> }) {
   return (
     <label class="button">
@@ -50,13 +58,16 @@ function OpenFile({ open }: { readonly open: (file: File) => Promise<void> }) {
 /** Writes a job file, shows what it would change, and submits it. */
 export function NewJob() {
   const [{ job: edited, namespace = 'default' }, changeQuery] = useQuery();
-  const [file, setFile] = useState(readDraft);
+  const proposed = useNamespace();
+  const [file, setFile] = useState(() => draftIn(proposed));
   const [isKept, setKept] = useState(true);
   const [replaced, setReplaced] = useState<JobFile>();
   const [unopened, setUnopened] = useState<{ readonly what: string; readonly why: string }>();
   const [panel, setPanel] = useState<'choose' | 'save'>();
   const [check, report] = useJobCheck(file);
-  const planning = usePlan(report);
+  const [needsLocalFiles, setNeedsLocalFiles] = useState(false);
+  // A draft that the browser keeps is not lost, so it needs no question.
+  const planning = usePlan(report, useLeaveGuard(isKept ? undefined : UNSAVED));
 
   /** Files and namespaces arrive by themselves, while the user writes. */
   const latest = useRef(file);
@@ -70,10 +81,11 @@ export function NewJob() {
     if (edited === undefined) return;
     let isWanted = true;
     const open = async (): Promise<void> => {
-      const current = await fetchJobFile({ id: edited, namespace });
+      const opened = await fetchJobFile({ id: edited, namespace });
       if (!isWanted) return;
-      setReplaced(replaceDraft(current));
-      write(current);
+      setReplaced(replaceDraft(opened.file));
+      setNeedsLocalFiles(opened.needsLocalFiles);
+      write(opened.file);
     };
     void open()
       .catch((error: unknown) => setUnopened({ what: `job "${edited}"`, why: problemOf(error) }))
@@ -90,16 +102,21 @@ export function NewJob() {
   });
   const openFile = (chosen: File): Promise<void> =>
     readText(chosen).then(
-      (source) => write({ source }),
+      (source) => write({ source, base: undefined }),
       (error: unknown) => setUnopened({ what: 'file', why: problemOf(error) }),
     );
   const use = (source: string): void => {
-    write({ source, variables: '' });
+    write({ source, variables: '', base: undefined });
     setPanel(undefined);
   };
   const restore = (draft: JobFile): void => {
     write(draft);
     setReplaced(undefined);
+  };
+
+  const rebase = (base: JobBase): void => {
+    write({ base });
+    planning.plan(latest.current);
   };
 
   if (edited !== undefined) {
@@ -140,13 +157,18 @@ export function NewJob() {
             </div>
           </Callout>
         )}
+        {needsLocalFiles && file.base !== undefined ? (
+          <Callout tone="info" title="This is the job as JSON">
+            <p>Its job file needs files or values from its author's machine. The JSON has their contents.</p>
+          </Callout>
+        ) : null}
         {isKept ? null : (
           <Callout tone="warning" title="This draft is too large for the browser to keep">
             <p>It is lost when you leave the page.</p>
           </Callout>
         )}
         {panel === 'choose' ? <ChooseTemplate source={file.source} use={use} /> : null}
-        {panel === 'save' ? <SaveTemplate source={file.source} /> : null}
+        {panel === 'save' ? <SaveTemplate file={file} /> : null}
         <div class="job-editor">
           <Card
             title="Job specification"
@@ -162,7 +184,12 @@ export function NewJob() {
           </Card>
           <div class="stack">
             <ValuesPart file={file} problems={check.inValues} write={(variables) => write({ variables })} />
-            <PlanPart file={file} planning={planning} />
+            <PlanPart
+              file={file}
+              planning={planning}
+              rebase={rebase}
+              reopen={(base) => changeQuery({ job: base.id, namespace: base.namespace }, { replace: true })}
+            />
           </div>
         </div>
       </div>

@@ -4,24 +4,24 @@ import { useAllowed } from '../data/use-allowed.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from '../parts/action.js';
 import { Card } from '../parts/card.js';
+import { useEditor } from '../parts/editor/use-editor.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { writeVariable } from './variables/change-variable.js';
-import { draftAt, dropDraft, keepDraft } from './variables/drafts.js';
-import { itemsOf, newRow, type Written } from './variables/items.js';
+import { ITEMS_NOTATION, itemsOf, newRow, type Written } from './variables/items.js';
 import { ItemsEditor } from './variables/items-editor.js';
 import { pathProblem } from './variables/path-problem.js';
 import { ReadersPart } from './variables/readers-part.js';
 import { variableLink } from './variables/variable-address.js';
 
-const DRAFT = 'new';
+const EMPTY: Written = { rows: [newRow()] };
 
 /** Creates a variable. Path and namespace are in the address, so that other pages can propose them. */
 export function NewVariable() {
   const [proposed, changeQuery] = useQuery();
   const [path, setPath] = useState(proposed['path'] ?? '');
   const [namespace, setNamespace] = useState(proposed['namespace'] ?? 'default');
-  const [written, setWritten] = useState<Written>(() => draftAt(DRAFT)?.written ?? { rows: [newRow()] });
+  const editor = useEditor({ kind: 'variable', stored: EMPTY, isNew: true, notation: ITEMS_NOTATION });
   const [isShown, setShown] = useState(true);
   const [isTaken, setTaken] = useState(false);
   const [, go] = useLocation();
@@ -33,15 +33,11 @@ export function NewVariable() {
   useEffect(() => setTaken(false), [path, namespace]);
   // Not with each letter: browsers refuse to change the address so often.
   const keep = (): void => changeQuery({ path, namespace }, { replace: true });
-  const change = (next: Written): void => {
-    setWritten(next);
-    keepDraft(DRAFT, { written: next, items: {}, index: 0 });
-  };
   const save = async (): Promise<undefined> => {
-    const conflict = await writeVariable(key, itemsOf(written), 0);
+    const conflict = await writeVariable(key, itemsOf(editor.values), 0);
     setTaken(conflict !== undefined);
     if (conflict !== undefined) return undefined;
-    dropDraft(DRAFT);
+    editor.discard();
     go(variableLink(key));
     return undefined;
   };
@@ -78,7 +74,7 @@ export function NewVariable() {
             )}
           </div>
         </Card>
-        <ItemsEditor written={written} change={change} isShown={isShown} show={setShown} />
+        <ItemsEditor written={editor.values} change={editor.change} isShown={isShown} show={setShown} />
         {isTaken ? (
           <p class="problem" role="alert">
             There is already a variable at this path. <Link href={variableLink(key)}>Show it</Link>
@@ -88,7 +84,7 @@ export function NewVariable() {
           <Action kind="primary" run={save} isDisabled={!isPath || !mayWrite}>
             Create
           </Action>
-          <Link class="button" href="/variables" onClick={() => dropDraft(DRAFT)}>
+          <Link class="button" href="/variables" onClick={editor.discard}>
             Cancel
           </Link>
         </div>

@@ -1,7 +1,9 @@
 import { useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../data/client.js';
+import { UNSAVED, useLeaveGuard } from '../data/leave-guard.js';
 import { useLive } from '../data/use-live.js';
+import { useNamespace } from '../data/use-namespace.js';
 import { useNodesOnce } from '../data/use-nodes-once.js';
 import { Action } from '../parts/action.js';
 import { Card } from '../parts/card.js';
@@ -29,9 +31,12 @@ const SETTINGS = [
 
 /** Creates a volume on a node, or registers a directory that a node has. */
 export function NewVolume() {
-  const [form, setForm] = useState(EMPTY);
+  const [form, setForm] = useState({ ...EMPTY, namespace: useNamespace() ?? EMPTY.namespace });
   const [isExisting, setExisting] = useState(false);
   const [warning, setWarning] = useState<Warning>();
+  const lift = useLeaveGuard(
+    warning === undefined && form.name + form.directory + form.constraints !== '' ? UNSAVED : undefined,
+  );
   const nodes = useNodesOnce('').toSorted((a, b) => a.Name.localeCompare(b.Name));
   const pools = useLive('/v1/node/pools');
   const [, go] = useLocation();
@@ -42,6 +47,7 @@ export function NewVolume() {
     const { Volume: created, Warnings } = isExisting
       ? await client.put('/v1/volume/host/register', {}, { Volume })
       : await client.put('/v1/volume/host/create', {}, { Volume });
+    lift();
     if (Warnings) setWarning({ text: Warnings, href: volumeLink(created) });
     else go(volumeLink(created));
     return undefined;
@@ -141,7 +147,7 @@ export function NewVolume() {
           <Action kind="primary" run={create} isDisabled={!isComplete || warning !== undefined}>
             Create
           </Action>
-          <Link class="button" href="/storage">
+          <Link class="button" href="/storage" onClick={lift}>
             Cancel
           </Link>
         </div>

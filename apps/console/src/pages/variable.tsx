@@ -1,6 +1,6 @@
 import type { Variable as VariableObject } from '@steppe/api';
 import { Braces, Pencil, Trash2 } from 'lucide-preact';
-import { useRef, useState } from 'preact/hooks';
+import { useState } from 'preact/hooks';
 import { Link, useLocation, useParams } from 'wouter-preact';
 import { client } from '../data/client.js';
 import { useLive } from '../data/use-live.js';
@@ -9,6 +9,7 @@ import { Callout } from '../parts/callout.js';
 import { Card } from '../parts/card.js';
 import { CopyButton } from '../parts/copy-button.js';
 import { DataTable } from '../parts/data-table.js';
+import { Edited } from '../parts/editor/edited.js';
 import { Empty } from '../parts/empty.js';
 import { IfAllowed } from '../parts/if-allowed.js';
 import { Label } from '../parts/label.js';
@@ -153,9 +154,6 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
   const { Path: path, Namespace: namespace } = key;
   const live = useLive('/v1/var/{path}', { path, namespace });
   const isGone = live.status === 404;
-  /** The draft survives even if the variable is deleted. */
-  const begun = useRef<VariableObject>();
-  begun.current = isEdited ? (begun.current ?? live.value) : undefined;
   return (
     <Page
       key={String(isEdited)}
@@ -181,7 +179,9 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
         )
       }
     >
-      {isGone && begun.current === undefined ? (
+      {isEdited ? (
+        <Edited live={live}>{(opened) => <VariableEditor {...opened} />}</Edited>
+      ) : isGone ? (
         <Empty icon={Braces} title="There is no variable at this path">
           <IfAllowed needs={`Var ${namespace} ${path} write`}>
             <Link class="button" href={`/variables/new?${new URLSearchParams({ path, namespace }).toString()}`}>
@@ -189,7 +189,7 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
             </Link>
           </IfAllowed>
         </Empty>
-      ) : begun.current === undefined ? (
+      ) : (
         <Shown live={live}>
           {(variable) => (
             <div class="stack variable">
@@ -199,8 +199,6 @@ function VariableAt({ of: key, isEdited }: { readonly of: VariableKey; readonly 
             </div>
           )}
         </Shown>
-      ) : (
-        <VariableEditor of={begun.current} now={isGone ? 'deleted' : (live.value ?? begun.current)} />
       )}
     </Page>
   );

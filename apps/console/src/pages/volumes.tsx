@@ -1,6 +1,7 @@
 import { Plus } from 'lucide-preact';
 import { Link } from 'wouter-preact';
 import { useAllowed } from '../data/use-allowed.js';
+import { useLinksInNamespace } from '../data/use-namespace.js';
 import { useQuery } from '../data/use-query.js';
 import { Page } from '../parts/page.js';
 import { Tabs, useTab } from '../parts/tabs.js';
@@ -22,13 +23,14 @@ export function Volumes() {
   const [{ text = '', namespace = '*' }] = useQuery();
   const mayCreateHost = useAllowed('NsOpAnyOf * host-volume-create host-volume-register');
   const mayCreateCsi = useMayCreateCsiVolumes();
+  const inNamespace = useLinksInNamespace();
   const isHost = tab === 'host';
   return (
     <Page
       title="Volumes"
       actions={
         (isHost ? mayCreateHost : mayCreateCsi) && (
-          <Link href={`/storage/volumes/${isHost ? 'new' : 'new-csi'}`} class="button primary">
+          <Link href={inNamespace(`/storage/volumes/${isHost ? 'new' : 'new-csi'}`)} class="button primary">
             <Plus />
             {isHost ? 'New volume' : 'New CSI volume'}
           </Link>

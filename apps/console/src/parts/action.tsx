@@ -6,14 +6,19 @@ import { problemOf } from '../data/problem-of.js';
 import { refreshAll } from '../data/live-query.js';
 import { showToast } from './toasts.js';
 
+/** What an action has done, for the user, with the warnings that the command line would print. */
+export type Outcome = string | { readonly text: string; readonly warnings: string | undefined } | undefined;
+
+/** The first click of a double click can put the opposite action, or a confirmation, under the pointer. */
+const isRepeated = ({ detail }: MouseEvent): boolean => detail > 1;
+
 interface ActionProps {
   readonly children: string;
   /** What will happen, for actions that cannot be undone or that stop something. The user confirms it. */
   readonly consequence?: ComponentChildren;
   /** Inputs below the consequence. */
   readonly fields?: ComponentChildren;
-  /** @returns what has happened, for the user */
-  readonly run: () => Promise<string | undefined>;
+  readonly run: () => Promise<Outcome>;
   /** A page has at most one primary action. Destructive ones stop or delete something, and only they are red. */
   readonly kind?: 'primary' | 'destructive' | undefined;
   readonly icon?: LucideIcon;
@@ -42,23 +47,25 @@ export function Action({
     setRunning(true);
     setProblem(undefined);
     try {
-      const text = await run();
+      const outcome = await run();
       refreshAll();
-      if (text !== undefined) showToast(text);
+      if (typeof outcome === 'string') showToast(outcome);
+      else if (outcome !== undefined) showToast(outcome.text, outcome.warnings);
     } catch (error) {
       setProblem(problemOf(error));
     } finally {
       setRunning(false);
     }
   };
+  const press = (event: MouseEvent): void => {
+    if (isRepeated(event)) return;
+    if (consequence === undefined) void start();
+    else dialog.current?.showModal();
+  };
   if (!isOffered) return null;
   return (
     <span class="action">
-      <button
-        class={kind}
-        disabled={isDisabled || isRunning}
-        onClick={() => (consequence === undefined ? void start() : dialog.current?.showModal())}
-      >
+      <button class={kind} disabled={isDisabled || isRunning} onClick={press}>
         {Icon === undefined ? null : <Icon />}
         {children}
       </button>
@@ -77,7 +84,7 @@ export function Action({
             <button type="button" autofocus={fields === undefined} onClick={() => dialog.current?.close()}>
               Cancel
             </button>
-            <button type="button" class={kind ?? 'primary'} onClick={() => void start()}>
+            <button type="button" class={kind ?? 'primary'} onClick={(event) => void (isRepeated(event) || start())}>
               {children}
             </button>
           </div>

@@ -5,6 +5,7 @@ import { client } from '../data/client.js';
 import { readText } from '../data/read-text.js';
 import { saveFile } from '../data/save-file.js';
 import { failureOf } from '../data/problem-of.js';
+import { useLive } from '../data/use-live.js';
 import { useQuery } from '../data/use-query.js';
 import { Action } from './action.js';
 import { Card } from './card.js';
@@ -18,7 +19,7 @@ import { formatBytes } from '../data/units.js';
 const MAX_SHOWN = 256 * 1_024;
 
 interface Outcome<T> {
-  readonly value?: T;
+  readonly value?: T | undefined;
   readonly problem?: string;
   readonly status?: number;
 }
@@ -50,12 +51,27 @@ const Failure = ({ problem, status }: Outcome<unknown>) =>
     </p>
   );
 
-/** The beginning of a file. @param size - its size in bytes; 0 if that is unknown */
-function FileView({ id, path, size }: { readonly id: string; readonly path: string; readonly size: number }) {
-  const outcome = useOnce(`${id} ${path}`, () =>
-    readText('/v1/client/fs/readat/{id}', { id, path, offset: 0, limit: MAX_SHOWN }),
-  );
-  const { value: text, problem } = outcome;
+/** The beginning of a file. A symbolic link is followed, and one that leads to a directory is opened as that. */
+function FileView({
+  id,
+  path,
+  open,
+}: {
+  readonly id: string;
+  readonly path: string;
+  readonly open: (path: string) => void;
+}) {
+  const outcome = useOnce(`${id} ${path}`, async () => {
+    // A listing has the size and kind of a link itself, and not those of its target.
+    const { IsDir, Size } = await client.get('/v1/client/fs/stat/{id}', { id, path });
+    const text = IsDir
+      ? undefined
+      : await readText('/v1/client/fs/readat/{id}', { id, path, offset: 0, limit: MAX_SHOWN });
+    return { isDirectory: IsDir, size: Size, text };
+  });
+  const { value, problem } = outcome;
+  const { isDirectory = false, size = 0, text } = value ?? {};
+  useEffect(() => void (isDirectory && open(`${path}/`)), [isDirectory]);
   const name = path.slice(path.lastIndexOf('/') + 1);
   const save = async (): Promise<undefined> => {
     await saveFile(name, '/v1/client/fs/cat/{id}', { id, path });
@@ -89,7 +105,7 @@ function FileView({ id, path, size }: { readonly id: string; readonly path: stri
 export function Files({ id }: { readonly id: string }) {
   const [{ path = '/' }, change] = useQuery();
   const directory = path.slice(0, path.lastIndexOf('/') + 1) || '/';
-  const listing = useOnce(`${id} ${directory}`, () => client.get('/v1/client/fs/ls/{id}', { id, path: directory }));
+  const listing = useLive('/v1/client/fs/ls/{id}', { id, path: directory });
   const { value: files, problem } = listing;
   const steps = directory.split('/').filter((name) => name !== '');
   const open = (wanted: string): void => change({ path: wanted === '/' ? '' : wanted });
@@ -112,7 +128,7 @@ export function Files({ id }: { readonly id: string }) {
     {
       name: 'Size',
       by: ({ Size }) => Size,
-      show: ({ Size, IsDir }) => (IsDir ? null : formatBytes(Size)),
+      show: ({ Size, IsDir, FileMode }) => (IsDir ? null : FileMode.startsWith('L') ? 'link' : formatBytes(Size)),
       isNumber: true,
     },
     {
@@ -151,7 +167,7 @@ export function Files({ id }: { readonly id: string }) {
         )}
       </Card>
       {isFileOpen ? (
-        <FileView id={id} path={path} size={files?.find(({ Name }) => `${directory}${Name}` === path)?.Size ?? 0} />
+        <FileView key={path} id={id} path={path} open={(target) => change({ path: target }, { replace: true })} />
       ) : null}
     </div>
   );

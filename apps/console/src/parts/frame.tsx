@@ -2,6 +2,7 @@ import { CircleUser, LogIn, LogOut, Menu, Search } from 'lucide-preact';
 import type { ComponentChildren } from 'preact';
 import { useEffect, useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
+import { mayLeave } from '../data/leave-guard.js';
 import { setToken, token } from '../data/session.js';
 import { hasAcl } from '../data/use-allowed.js';
 import { useEntries } from '../data/use-entries.js';
@@ -121,7 +122,7 @@ function User() {
             <CircleUser />
             <span>{name}</span>
           </Link>
-          <button aria-label="Sign out" title="Sign out" onClick={() => setToken('')}>
+          <button aria-label="Sign out" title="Sign out" onClick={() => mayLeave() && setToken('')}>
             <LogOut />
           </button>
         </>

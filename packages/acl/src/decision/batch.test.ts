@@ -49,7 +49,10 @@ describe('a batch of checks', () => {
     ],
     [{ policies: 'x', check: 'Mgmt' }, 'policies must be a list of policy texts'],
     [{ policies: [1], check: 'Mgmt' }, 'policies must be a list of policy texts'],
-    [{ policies: [READ_A, 'agent {}'], check: 'Mgmt' }, 'policy 1: Invalid agent policy: &acl.AgentPolicy{Policy:""}'],
+    [
+      { policies: [READ_A, 'agent {}'], check: 'Mgmt' },
+      `policy 1: Invalid agent policy '': the policy must be one of "deny", "read", "write", "scale"`,
+    ],
     [{ acl: 'ROOT', check: 'Mgmt' }, 'acl must be NIL, MGMT, DISABLED, SERVER or CLIENT(<pool>), got "ROOT"'],
     [{ acl: '__proto__', check: 'Mgmt' }, 'acl must be NIL, MGMT, DISABLED, SERVER or CLIENT(<pool>), got "__proto__"'],
     [{ acl: 'MGMT', policies: [], check: 'Mgmt' }, 'either acl or policies, not both'],

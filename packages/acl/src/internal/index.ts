@@ -13,7 +13,7 @@ export {
   tokenMalformed,
 } from '../errors.js';
 export { hashOf } from '../objects/content-hash.js';
-export { isTooLong, OBJECT_NAME, problemList } from '../objects/problems.js';
+export { invalidName, isTooLong, OBJECT_NAME, problemList } from '../objects/problems.js';
 export { prepareImportedPolicy } from '../objects/policies.js';
 export { newAclId } from '../objects/acl-id.js';
 export { parseResetIndex } from '../objects/bootstrap.js';

@@ -22,27 +22,22 @@ export function checkRules(rules: WrittenRules, leftover: readonly string[]): Wr
   const nodePools = rules.nodePools.map(checkNodePool);
   const hostVolumes = rules.hostVolumes.map(checkHostVolume);
   if (leftover.length > 0) throw policyInvalid(`Invalid or duplicate policy keys: ${leftover.join(', ')}`);
-  checkLevel('agent', 'AgentPolicy', rules.agent);
-  checkLevel('node', 'NodePolicy', rules.node);
+  checkLevel('agent', rules.agent);
+  checkLevel('node', rules.node);
   const operator = checkOperator(rules.operator);
   const sentinel = checkSentinel(rules.sentinel);
-  checkLevel('quota', 'QuotaPolicy', rules.quota);
-  checkLevel('plugin', 'PluginPolicy', rules.plugin, words.PLUGIN_WORDS);
+  checkLevel('quota', rules.quota);
+  checkLevel('plugin', rules.plugin, words.PLUGIN_WORDS);
   return { ...rules, namespaces, nodePools, hostVolumes, operator, sentinel };
 }
 
 const isWord = (word: string): boolean => word === '' || words.LEVEL_WORDS.has(word);
 
-/** The first word of a list that is not in the vocabulary. */
-const foreign = (list: readonly string[] | undefined, known: ReadonlySet<string>): string | undefined =>
-  list?.find((word) => !known.has(word));
-
 function checkNamespace(rule: NamespaceRule): NamespaceRule {
   const { name, policy, at } = rule;
-  if (!NAMESPACE_LABEL.test(name)) throw policyInvalid(`Invalid namespace name: ${dumpNamespace(rule)}`, at);
-  if (!isWord(policy)) throw policyInvalid(`Invalid namespace policy: ${dumpNamespace(rule)}`, at);
-  const word = foreign(rule.capabilities, words.NAMESPACE_CAPABILITIES);
-  if (word !== undefined) throw policyInvalid(`Invalid namespace capability '${word}': ${dumpNamespace(rule)}`, at);
+  if (!NAMESPACE_LABEL.test(name)) throw invalidLabel('namespace', rule);
+  if (!isWord(policy)) throw invalidPolicy('namespace', rule, ` for '${name}'`);
+  checkCapabilities('namespace', rule, words.NAMESPACE_CAPABILITIES, ` for '${name}'`);
   const listed = words.expandShorthand(policy, rule.capabilities, words.NAMESPACE_SHORTHANDS);
   return {
     name,
@@ -69,93 +64,69 @@ function checkVariables(
         `Invalid variable path ${goQuote(path)} in namespace ${namespace}: cannot start with a leading '/'\``,
         rule.at,
       );
-    const word = foreign(rule.capabilities, words.VARIABLE_CAPABILITIES);
-    if (word !== undefined)
-      throw policyInvalid(`Invalid variable capability '${word}' in namespace ${namespace}`, rule.at);
+    checkCapabilities('variable', rule, words.VARIABLE_CAPABILITIES, ` in namespace ${namespace}`);
     return { ...rule, capabilities: words.expandVariableCapabilities(rule.capabilities) };
   });
 }
 
 function checkNodePool(rule: LabelledRule): LabelledRule {
-  const { name, policy, at } = rule;
-  if (!NODE_POOL_LABEL.test(name)) throw policyInvalid(`Invalid node pool name '${name}'`, at);
-  if (!isWord(policy)) throw policyInvalid(`Invalid node pool policy '${policy}' for '${name}'`, at);
-  const word = foreign(rule.capabilities, NODE_POOL_WORDS);
-  if (word !== undefined) throw policyInvalid(`Invalid node pool capability '${word}' for '${name}'`, at);
+  const { name, policy } = rule;
+  if (!NODE_POOL_LABEL.test(name)) throw invalidLabel('node pool', rule, 'dashes, underscores');
+  if (!isWord(policy)) throw invalidPolicy('node pool', rule, ` for '${name}'`);
+  checkCapabilities('node pool', rule, NODE_POOL_WORDS, ` for '${name}'`);
   return { ...rule, capabilities: expandCapabilities(NODE_POOL, policy, rule.capabilities) };
 }
 
 function checkHostVolume(rule: LabelledRule): LabelledRule {
-  const { name, policy, at } = rule;
-  if (!NAMESPACE_LABEL.test(name)) throw policyInvalid(`Invalid host volume name: ${dumpHostVolume(rule)}`, at);
-  if (!isWord(policy)) throw policyInvalid(`Invalid host volume policy: ${dumpHostVolume(rule)}`, at);
-  const word = foreign(rule.capabilities, HOST_VOLUME_WORDS);
-  if (word !== undefined) throw policyInvalid(`Invalid host volume capability '${word}': ${dumpHostVolume(rule)}`, at);
+  const { name, policy } = rule;
+  if (!NAMESPACE_LABEL.test(name)) throw invalidLabel('host volume', rule);
+  if (!isWord(policy)) throw invalidPolicy('host volume', rule, ` for '${name}'`);
+  checkCapabilities('host volume', rule, HOST_VOLUME_WORDS, ` for '${name}'`);
   return { ...rule, capabilities: expandCapabilities(HOST_VOLUME, policy, rule.capabilities) };
 }
 
 /** Checks kinds that have only a policy word, which is therefore required. */
-function checkLevel(
-  kind: string,
-  type: Parameters<typeof dumpLevel>[0],
-  rule: LevelRule | undefined,
-  known: ReadonlySet<string> = words.LEVEL_WORDS,
-): void {
-  if (rule !== undefined && !known.has(rule.policy))
-    throw policyInvalid(`Invalid ${kind} policy: ${dumpLevel(type, rule)}`, rule.at);
+function checkLevel(kind: string, rule: LevelRule | undefined, known = words.LEVEL_WORDS): void {
+  if (rule !== undefined && !known.has(rule.policy)) throw invalidPolicy(kind, rule, '', known);
 }
 
 function checkOperator(rule: CapabilityRule | undefined): CapabilityRule | undefined {
   if (rule === undefined) return undefined;
-  if (!isWord(rule.policy))
-    throw policyInvalid(`Invalid operator policy: ${dumpCapabilities('OperatorPolicy', rule)}`, rule.at);
-  const word = foreign(rule.capabilities, words.OPERATOR_CAPABILITIES);
-  if (word !== undefined) throw policyInvalid(`Invalid operator capability '${word}'`, rule.at);
+  if (!isWord(rule.policy)) throw invalidPolicy('operator', rule);
+  checkCapabilities('operator', rule, words.OPERATOR_CAPABILITIES);
   return { ...rule, capabilities: words.expandShorthand(rule.policy, rule.capabilities, words.OPERATOR_SHORTHANDS) };
 }
 
 function checkSentinel(rule: CapabilityRule | undefined): CapabilityRule | undefined {
   if (rule === undefined) return undefined;
-  if (!isWord(rule.policy))
-    throw policyInvalid(`Invalid sentinel policy: ${dumpCapabilities('SentinelPolicy', rule)}`, rule.at);
-  const word = foreign(rule.capabilities, words.SENTINEL_CAPABILITIES);
-  if (word !== undefined) throw policyInvalid(`Invalid sentinel capability '${word}'`, rule.at);
+  if (!isWord(rule.policy)) throw invalidPolicy('sentinel', rule);
+  checkCapabilities('sentinel', rule, words.SENTINEL_CAPABILITIES);
   return { ...rule, capabilities: words.expandShorthand(rule.policy, rule.capabilities, words.SENTINEL_SHORTHANDS) };
 }
 
-// Nomad: its messages show the offending rule as Go prints a struct (`%#v`).
+// Each message begins as Nomad's does, because clients may match that. The valid values take the place of Nomad's dump
+// of a Go structure.
 
-const list = (words: readonly string[] | undefined): string =>
-  words === undefined ? '[]string(nil)' : `[]string{${words.map(goQuote).join(', ')}}`;
+const choiceOf = (known: ReadonlySet<string>): string => [...known].map(goQuote).join(', ');
 
-const struct = (type: string, fields: Readonly<Record<string, string>>): string =>
-  `&acl.${type}{${Object.entries(fields)
-    .map(([name, value]) => `${name}:${value}`)
-    .join(', ')}}`;
+/** @param subject - the rule, such as ` for 'default'` */
+const invalidPolicy = (kind: string, { policy, at }: LevelRule, subject = '', known = words.LEVEL_WORDS): Error =>
+  policyInvalid(`Invalid ${kind} policy '${policy}'${subject}: the policy must be one of ${choiceOf(known)}`, at);
 
-const coarse = ({ policy, capabilities }: CapabilityRule) => ({
-  Policy: goQuote(policy),
-  Capabilities: list(capabilities),
-});
-
-function dumpNamespace(rule: NamespaceRule): string {
-  // Go prints an address if variables are set, which no client can match on.
-  const variables = rule.variables === undefined ? '(nil)' : '(0xc000000000)';
-  return struct('NamespacePolicy', {
-    Name: goQuote(rule.name),
-    ...coarse(rule),
-    Variables: `(*acl.VariablesPolicy)${variables}`,
-  });
+/** @throws ACL_POLICY_INVALID for the first capability that is not in the vocabulary */
+function checkCapabilities(
+  kind: string,
+  { capabilities, at }: Pick<CapabilityRule, 'capabilities' | 'at'>,
+  known: ReadonlySet<string>,
+  subject = '',
+): void {
+  const word = capabilities?.find((each) => !known.has(each));
+  if (word === undefined) return;
+  throw policyInvalid(
+    `Invalid ${kind} capability '${word}'${subject}: a capability must be one of ${choiceOf(known)}`,
+    at,
+  );
 }
 
-function dumpHostVolume(rule: LabelledRule): string {
-  return struct('HostVolumePolicy', { Name: goQuote(rule.name), ...coarse(rule) });
-}
-
-function dumpCapabilities(type: 'OperatorPolicy' | 'SentinelPolicy', rule: CapabilityRule): string {
-  return struct(type, coarse(rule));
-}
-
-function dumpLevel(type: 'AgentPolicy' | 'NodePolicy' | 'QuotaPolicy' | 'PluginPolicy', { policy }: LevelRule): string {
-  return struct(type, { Policy: goQuote(policy) });
-}
+const invalidLabel = (kind: string, { name, at }: LabelledRule, marks = 'dashes'): Error =>
+  policyInvalid(`Invalid ${kind} name '${name}': a name has 1 to 128 letters, digits, ${marks} and asterisks`, at);

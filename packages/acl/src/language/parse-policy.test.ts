@@ -17,9 +17,12 @@ const strict = (text: string): string => failure(text, true);
 const lenient = (text: string): string => failure(text, false);
 const parse = (text: string): PolicyRules => parsePolicy(text);
 
-const NO_VARIABLES = 'Variables:(*acl.VariablesPolicy)(nil)}';
-const namespaceDump = (name: string, policy: string, capabilities = '[]string(nil)'): string =>
-  `&acl.NamespacePolicy{Name:"${name}", Policy:"${policy}", Capabilities:${capabilities}, ${NO_VARIABLES}`;
+const LEVELS = '"deny", "read", "write", "scale"';
+const badPolicy = (what: string, valid = LEVELS): string => `Invalid ${what}: the policy must be one of ${valid}`;
+const badCapability = (what: string): unknown =>
+  expect.stringContaining(`Invalid ${what}: a capability must be one of "`);
+const badName = (kind: string, name: string, marks = 'dashes'): string =>
+  `Invalid ${kind} name '${name}': a name has 1 to 128 letters, digits, ${marks} and asterisks`;
 
 const variablesAt = (path: string): string => `{"namespace":{"a":{"policy":"read","variables":{${path}}}}}`;
 
@@ -33,16 +36,13 @@ describe('parsing policies', () => {
     ],
     ['{}', 'Invalid policy: {}'],
     ['foo = "bar"', 'Invalid policy: foo = "bar"'],
-    ['namespace { policy = "read" }', `Invalid namespace name: ${namespaceDump('', 'read')}`],
-    ['namespace "a_b" { policy = "read" }', `Invalid namespace name: ${namespaceDump('a_b', 'read')}`],
+    ['namespace { policy = "read" }', badName('namespace', '')],
+    ['namespace "a_b" { policy = "read" }', badName('namespace', 'a_b')],
     [`namespace "${long.slice(1)}" { policy = "read" }`, 'ok'],
-    [`namespace "${long}" { policy = "read" }`, `Invalid namespace name: ${namespaceDump(long, 'read')}`],
+    [`namespace "${long}" { policy = "read" }`, badName('namespace', long)],
     ['namespace "a" "b" { policy = "read" }', 'Invalid or duplicate policy keys: b', 'ok'],
-    ['namespace "a" { policy = "list" }', `Invalid namespace policy: ${namespaceDump('a', 'list')}`],
-    [
-      'namespace "a" { capabilities = ["deny", "foo"] }',
-      `Invalid namespace capability 'foo': ${namespaceDump('a', '', '[]string{"deny", "foo"}')}`,
-    ],
+    ['namespace "a" { policy = "list" }', badPolicy("namespace policy 'list' for 'a'")],
+    ['namespace "a" { capabilities = ["deny", "foo"] }', badCapability("namespace capability 'foo' for 'a'")],
     ['namespace "a" { }', 'ok'],
     ['namespace "a" { policy = "read" foo = "bar" }', 'ok'],
     ['namespace.default.policy = "read"', 'Invalid policy: namespace.default.policy = "read"'],
@@ -66,28 +66,21 @@ describe('parsing policies', () => {
     [
       'foo=1 agent { policy="bad" } namespace "a" { policy = "read" }',
       'Invalid or duplicate policy keys: foo',
-      'Invalid agent policy: &acl.AgentPolicy{Policy:"bad"}',
+      badPolicy("agent policy 'bad'"),
     ],
-    ['agent { }', 'Invalid agent policy: &acl.AgentPolicy{Policy:""}'],
-    ['agent { policy = "Read" }', 'Invalid agent policy: &acl.AgentPolicy{Policy:"Read"}'],
-    [
-      'agent "x" { policy = "read" }',
-      'Invalid or duplicate policy keys: x',
-      'Invalid agent policy: &acl.AgentPolicy{Policy:""}',
-    ],
+    ['agent { }', badPolicy("agent policy ''")],
+    ['agent { policy = "Read" }', badPolicy("agent policy 'Read'")],
+    ['agent "x" { policy = "read" }', 'Invalid or duplicate policy keys: x', badPolicy("agent policy ''")],
     ['AGENT { POLICY = "read" }', 'ok'],
-    ['agent { policy = <<X\nread\nX\n}', 'Invalid agent policy: &acl.AgentPolicy{Policy:"read\\n"}'],
+    ['agent { policy = <<X\nread\nX\n}', badPolicy("agent policy 'read\n'")],
     ['agent { policy = "read" }, node { policy = "read" }', 'ok'],
     ['plugin { policy = "list" }', 'ok'],
-    ['plugin { policy = "scale" }', 'Invalid plugin policy: &acl.PluginPolicy{Policy:"scale"}'],
+    ['plugin { policy = "scale" }', badPolicy("plugin policy 'scale'", '"deny", "read", "write", "list"')],
     ['operator { }', 'ok'],
-    ['quota { }', 'Invalid quota policy: &acl.QuotaPolicy{Policy:""}'],
-    ['node_pool { policy = "write" }', "Invalid node pool name ''"],
-    ['node_pool "x" { policy = "list" }', "Invalid node pool policy 'list' for 'x'"],
-    [
-      'host_volume "volume has a space" { policy = "read" }',
-      'Invalid host volume name: &acl.HostVolumePolicy{Name:"volume has a space", Policy:"read", Capabilities:[]string(nil)}',
-    ],
+    ['quota { }', badPolicy("quota policy ''")],
+    ['node_pool { policy = "write" }', badName('node pool', '', 'dashes, underscores')],
+    ['node_pool "x" { policy = "list" }', badPolicy("node pool policy 'list' for 'x'")],
+    ['host_volume "volume has a space" { policy = "read" }', badName('host volume', 'volume has a space')],
     ['namespace "a" { variables { } }', 'Invalid variable policy: no variable paths in namespace a'],
     [
       'namespace "a" { variables { path "/x" { capabilities = ["read"] } } }',
@@ -102,21 +95,25 @@ describe('parsing policies', () => {
     ['{"agent":{"policy":"read"},"foo":{"bar":1}}', 'Invalid or duplicate policy keys: foo', 'ok'],
     ['{"agent":{"policy":"read"}', 'ok'],
     ['{"namespace":{"default":{"policy":"read"},"other":{"policy":"write"}}}', 'ok'],
-    ['{"namespace":{"policy":"read"}}', `Invalid namespace name: ${namespaceDump('', 'read')}`],
+    ['{"namespace":{"policy":"read"}}', badName('namespace', '')],
     ['{"operator":[{"policy":"write"}]', 'ok'],
     [
       '{"operator":[{"policy":"write"}',
       'Failed to parse ACL Policy: At 1:32: unexpected token while parsing list: EOF',
       'ok',
     ],
-    ['{"namespace":{"dev":[{"policy":"read"}]}}', `Invalid namespace name: ${namespaceDump('', 'read')}`, 'ok'],
-    ['{"node_pool":[{"a":{"policy":"read"},"b":[{"policy":"read"}]}]}', "Invalid node pool name ''", 'ok'],
+    ['{"namespace":{"dev":[{"policy":"read"}]}}', badName('namespace', ''), 'ok'],
+    [
+      '{"node_pool":[{"a":{"policy":"read"},"b":[{"policy":"read"}]}]}',
+      badName('node pool', '', 'dashes, underscores'),
+      'ok',
+    ],
     [variablesAt('"path":{"x":[{"capabilities":["read"]}]}'), 'ok'],
     [variablesAt('"path":[{"x":[{"capabilities":["read"]}]}]'), 'Invalid missing variable path in namespace a', 'ok'],
     ['{"namespace":{"dev":{"policy":"read"}}}', 'ok'],
   ])('%j', (text, inStrict, inLenient = inStrict) => {
-    expect(strict(text)).toBe(inStrict);
-    expect(lenient(text)).toBe(inLenient);
+    expect(strict(text)).toEqual(inStrict);
+    expect(lenient(text)).toEqual(inLenient);
   });
 
   test('repeated blocks, labels and attributes', () => {
@@ -152,8 +149,8 @@ describe('policy language', () => {
     ['# nothing', 'Invalid policy: # nothing'],
     ['{"Namespaces":[{"Name":"a"}]}', 'Invalid policy: {"Namespaces":[{"Name":"a"}]}'],
     ['\ufeffagent { policy = "read" }', 'ok'],
-    ['agent { policy = 1 }', 'Invalid agent policy: &acl.AgentPolicy{Policy:"1"}'],
-    ['agent { policy = true }', 'Invalid agent policy: &acl.AgentPolicy{Policy:"true"}'],
+    ['agent { policy = 1 }', badPolicy("agent policy '1'")],
+    ['agent { policy = true }', badPolicy("agent policy 'true'")],
     ['agent = { policy = "read" }', 'ok'],
     [
       'agent = "read"',
@@ -171,43 +168,31 @@ describe('policy language', () => {
       '{"agent":"read"}',
       'Failed to parse ACL Policy: At 1:10: root.agent: not an object type for struct (*ast.LiteralType)',
     ],
-    ['{"agent":{"policy":null}}', 'Invalid agent policy: &acl.AgentPolicy{Policy:""}'],
+    ['{"agent":{"policy":null}}', badPolicy("agent policy ''")],
     ['{"agent":[{"policy":"read"}]}', 'ok'],
     ['{"namespace":[{"a":{"policy":"read"}},{"b":{"policy":"read"}}]}', 'ok'],
     ['{"agent":{"policy":"read"},} tail', 'ok'],
     ['node_pool "a_b*" { policy = "write" }', 'ok'],
-    ['node_pool "x" { capabilities = ["list"] }', "Invalid node pool capability 'list' for 'x'"],
-    [
-      'host_volume "v" { policy = "list" }',
-      'Invalid host volume policy: &acl.HostVolumePolicy{Name:"v", Policy:"list", Capabilities:[]string(nil)}',
-    ],
-    [
-      'host_volume "v" { capabilities = ["x"] }',
-      'Invalid host volume capability \'x\': &acl.HostVolumePolicy{Name:"v", Policy:"", Capabilities:[]string{"x"}}',
-    ],
-    ['node { policy = "list" }', 'Invalid node policy: &acl.NodePolicy{Policy:"list"}'],
-    [
-      'operator { policy = "list" }',
-      'Invalid operator policy: &acl.OperatorPolicy{Policy:"list", Capabilities:[]string(nil)}',
-    ],
-    ['operator { capabilities = ["read"] }', "Invalid operator capability 'read'"],
-    [
-      'sentinel { policy = "x" }',
-      'Invalid sentinel policy: &acl.SentinelPolicy{Policy:"x", Capabilities:[]string(nil)}',
-    ],
-    ['sentinel { capabilities = ["read"] }', "Invalid sentinel capability 'read'"],
+    ['node_pool "x" { capabilities = ["list"] }', badCapability("node pool capability 'list' for 'x'")],
+    ['host_volume "v" { policy = "list" }', badPolicy("host volume policy 'list' for 'v'")],
+    ['host_volume "v" { capabilities = ["x"] }', badCapability("host volume capability 'x' for 'v'")],
+    ['node { policy = "list" }', badPolicy("node policy 'list'")],
+    ['operator { policy = "list" }', badPolicy("operator policy 'list'")],
+    ['operator { capabilities = ["read"] }', badCapability("operator capability 'read'")],
+    ['sentinel { policy = "x" }', badPolicy("sentinel policy 'x'")],
+    ['sentinel { capabilities = ["read"] }', badCapability("sentinel capability 'read'")],
     [
       'namespace "a" { variables { path "" { capabilities = ["read"] } } }',
       'Invalid missing variable path in namespace a',
     ],
     [
       'namespace "a" { variables { path "x" { capabilities = ["submit-job"] } } }',
-      "Invalid variable capability 'submit-job' in namespace a",
+      badCapability("variable capability 'submit-job' in namespace a"),
     ],
     ['namespace "a" { policy = "read" variable { path "x" { capabilities = ["bad"] } } }', 'ok'],
     ['agent { policy = "read" capabilities = "not looked at" }', 'ok'],
   ])('%j', (text, expected) => {
-    expect(strict(text)).toBe(expected);
+    expect(strict(text)).toEqual(expected);
   });
 
   test('reports the first problem in the order of the rule kinds', () => {

@@ -166,7 +166,7 @@ describe('policies', () => {
       ),
     );
     expect(problems).toBe(
-      "policy 0 invalid: 5 errors occurred:\n\t* invalid name 'a b'\n" +
+      "policy 0 invalid: 5 errors occurred:\n\t* invalid name 'a b': a name has 1 to 128 letters, digits and dashes\n" +
         "\t* failed to parse rules: Failed to parse ACL Policy: At 1:9: key 'invalid' expected start of object ('{') or assignment ('=')\n" +
         '\t* description longer than 256\n\t* namespace must be set to set job ID\n\t* group must be set to set task\n\n',
     );
@@ -348,7 +348,7 @@ describe('roles', () => {
     [
       'everything',
       { Name: '', Description: 'd'.repeat(257) },
-      "role 0 invalid: 3 errors occurred:\n\t* invalid name ''\n\t* description longer than 256\n\t* at least one policy should be specified\n\n",
+      "role 0 invalid: 3 errors occurred:\n\t* invalid name '': a name has 1 to 128 letters, digits and dashes\n\t* description longer than 256\n\t* at least one policy should be specified\n\n",
     ],
   ])('%s', (_, wire, expected) => {
     expect(messageOf(() => prepareRole(role(wire), roles))).toBe(expected);

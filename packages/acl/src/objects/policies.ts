@@ -5,7 +5,7 @@ import { parsePolicy } from '../language/parse-policy.js';
 import { portableRules } from '../language/portable-rules.js';
 import type { AclResource } from '../language/resource.js';
 import { hashPolicy } from './content-hash.js';
-import { isTooLong, OBJECT_NAME, problemList } from './problems.js';
+import { invalidName, isTooLong, OBJECT_NAME, problemList } from './problems.js';
 
 /** Lists every problem of a policy that is to be written. @param resources - those that extensions add */
 function policyProblems(
@@ -13,7 +13,7 @@ function policyProblems(
   resources: readonly AclResource[] = [],
 ): readonly string[] {
   const problems: string[] = [];
-  if (!OBJECT_NAME.test(name)) problems.push(`invalid name '${name}'`);
+  if (!OBJECT_NAME.test(name)) problems.push(invalidName(name));
   try {
     parsePolicy(rules, { isStrict: true, resources });
     const stored = portableRules(rules, resources);

@@ -7,6 +7,10 @@ export function problemList(problems: readonly string[]): string {
 /** Valid names of policies and roles. */
 export const OBJECT_NAME = /^[a-zA-Z0-9-]{1,128}$/;
 
+/** Describes a name that does not match {@link OBJECT_NAME}. */
+export const invalidName = (name: string): string =>
+  `invalid name '${name}': a name has 1 to 128 letters, digits and dashes`;
+
 /** Maximum length of descriptions and token names, in bytes. */
 const MAX_TEXT_BYTES = 256;
 

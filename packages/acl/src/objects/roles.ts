@@ -1,7 +1,7 @@
 import type { AclRole } from '@steppe/domain';
 import { conflict, requestInvalid } from '../errors.js';
 import { hashRole } from './content-hash.js';
-import { isTooLong, OBJECT_NAME, problemList } from './problems.js';
+import { invalidName, isTooLong, OBJECT_NAME, problemList } from './problems.js';
 
 /** The stored state needed to write a role. */
 export interface RoleContext {
@@ -21,7 +21,7 @@ export interface PreparedRole {
 /** Lists every problem of a role that is to be written. */
 function roleProblems({ name, description, policies }: AclRole): readonly string[] {
   const problems: string[] = [];
-  if (!OBJECT_NAME.test(name)) problems.push(`invalid name '${name}'`);
+  if (!OBJECT_NAME.test(name)) problems.push(invalidName(name));
   if (isTooLong(description)) problems.push('description longer than 256');
   if (policies.length === 0) problems.push('at least one policy should be specified');
   return problems;

@@ -691,6 +691,8 @@ export interface AppRelease {
   Automatic: boolean;
   /** The accessor ID of the token that has handed it in as code, or management. */
   Builder?: string;
+  /** Present if it is known to have changed stored values. */
+  ChangesValues?: boolean;
   Commit: string;
   /** The cause of a failure. */
   Description: string;
@@ -2718,6 +2720,7 @@ export interface Namespace {
   ConsulConfiguration: unknown;
   CreateIndex: number;
   Description: string;
+  Hash?: string;
   Limits?: NamespaceLimits;
   Meta: Readonly<Record<string, string>> | null;
   ModifyIndex: number;
@@ -2887,6 +2890,8 @@ export interface NodeDrainRequest {
     /** Nanoseconds, or a text such as `1h`. 0: no limit. Negative: at once. */ Deadline?: number | string;
     IgnoreSystemJobs?: boolean;
   } | null;
+  /** A drain that is under way keeps its deadline. Specific to Steppe. */
+  KeepDeadline?: boolean;
   MarkEligible?: boolean;
   Meta?: Readonly<Record<string, string>> | null;
   NodeID?: string;
@@ -4448,6 +4453,8 @@ export interface Paths {
     put: {
       parameters: {
         name: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -4508,6 +4515,8 @@ export interface Paths {
     put: {
       parameters: {
         id: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -4654,6 +4663,8 @@ export interface Paths {
     put: {
       parameters: {
         name: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -4715,6 +4726,8 @@ export interface Paths {
     put: {
       parameters: {
         id: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -4811,6 +4824,8 @@ export interface Paths {
     put: {
       parameters: {
         accessor: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -6710,7 +6725,9 @@ export interface Paths {
     /** Create or replace a namespace. */
     put: {
       parameters: {
-        /** Region that answers. Default: that of the agent. */ region?: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */ hash?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
       };
       body: NamespaceInput;
     };
@@ -6720,6 +6737,8 @@ export interface Paths {
     get: {
       parameters: {
         name: string;
+        /** Adds the `Hash` that a write can require. Specific to Steppe. */
+        hashes?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6735,6 +6754,8 @@ export interface Paths {
     put: {
       parameters: {
         name: string;
+        /** Writes only if the object still has this `Hash`, or with `none` if it does not exist. */
+        hash?: string;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -6756,6 +6777,8 @@ export interface Paths {
         /** Returns only objects whose id starts with this text. */ prefix?: string;
         /** Returns only objects that match this expression. */
         filter?: string;
+        /** Adds the `Hash` that a write can require. Specific to Steppe. */
+        hashes?: boolean;
         /** Region that answers. Default: that of the agent. */
         region?: string;
         /** Whether any server may answer, not only the leader. */
@@ -6917,6 +6940,8 @@ export interface Paths {
     put: {
       parameters: {
         id: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };

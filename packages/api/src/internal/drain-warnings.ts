@@ -5,6 +5,8 @@ import { isLive, SpareCapacity } from './spare-capacity.js';
 
 const INGRESS_WARNING =
   'The drain stops the ingress, and with it all domains and private addresses. Move it first with `steppe ingress enable -node=NODE`, in a namespace that it serves.';
+const NO_ROOM =
+  'No other node has room for its allocation here, which waits until one has, or this node is eligible again.';
 
 interface Drain {
   readonly client: Pick<ApiClient, 'get'>;
@@ -55,12 +57,13 @@ const hasData = ({ Job: job, TaskGroup: name }: Allocation): boolean =>
   job?.TaskGroups?.some((group) => group.Name === name && hostVolumesOf(group).length > 0) === true;
 
 async function jobWarning({ allocation, job, group }: Drained, { capacity }: Drain): Promise<string | undefined> {
+  const stops = `The drain stops the group "${group.Name}" of the job "${job.ID}" in the namespace "${allocation.Namespace}".`;
   const volumes = hostVolumesOf(group);
   const index = allocation.Name.slice(allocation.Name.lastIndexOf('['));
   const sources = volumes.map(({ Source, PerAlloc }) => (PerAlloc ? Source + index : Source));
-  if (volumes.length === 0 || (!volumes.some(({ Sticky }) => Sticky) && (await capacity.hasVolumes(job, sources))))
-    return undefined;
-  return `The drain stops the group "${group.Name}" of the job "${job.ID}" in the namespace "${allocation.Namespace}". Its host volume is on this node, so it cannot move, and waits until the node is eligible again.`;
+  if (volumes.length === 0) return (await capacity.reserve(job, allocation)) ? undefined : `${stops} ${NO_ROOM}`;
+  if (!volumes.some(({ Sticky }) => Sticky) && (await capacity.hasVolumes(job, sources))) return undefined;
+  return `${stops} Its host volume is on this node, so it cannot move, and waits until the node is eligible again.`;
 }
 
 async function appWarning(drained: Drained, drain: Drain): Promise<string | undefined> {

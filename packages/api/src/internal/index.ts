@@ -18,8 +18,12 @@ export {
 } from '#app-marks';
 export { decodeText } from '#decode-text';
 export { readDrainWarnings } from './drain-warnings.js';
+export { ifUnchanged } from './if-unchanged.js';
 export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';
+export { readPurgeWarning } from './purge-warning.js';
+export { describeRelease, revertTarget } from './release-text.js';
+export { findActiveDeployment, reasonNotToRestart, restartUntilHealthy } from './restart-rules.js';
 export { sendSteppeOnly } from './steppe-only.js';
 export { reportIn } from '../errors.js';
 export { fetchTransport } from '../fetch-transport.js';

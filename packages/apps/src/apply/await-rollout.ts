@@ -1,5 +1,5 @@
 import type { ApiClient, Deployment, Evaluation, Job, TaskGroup } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { revertTarget, unlessMissing } from '@steppe/api/internal';
 import { domainsInTags } from '@steppe/domain/internal';
 import { SystemClock } from '@steppe/runtime';
 import { withDeadline } from '@steppe/runtime/internal';
@@ -61,7 +61,10 @@ async function awaitRevert(session: Session, failed: Deployment): Promise<Revert
     (all) => !all.some(({ Status, TriggeredBy }) => Status === 'pending' && TriggeredBy === 'deployment-watcher'),
   );
   const status = (await awaitDeployment(session, id, next.Version))?.Status ?? 'pending';
-  return { to: stable.Version, status };
+  // A scaling or a restart makes a job version but no release, and users know only the numbers of releases.
+  const releases = (await unlessMissing(client.get('/v1/steppe/app/{name}', { name: id })))?.Releases ?? [];
+  const release = releases.find(({ Version }) => Version === next.Version);
+  return { to: release === undefined ? stable.Version : revertTarget(release, releases), status };
 }
 
 async function readFailure(

@@ -1,3 +1,4 @@
+import { ifUnchanged } from '@steppe/api/internal';
 import type { FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
@@ -63,7 +64,7 @@ export const aclRoleUpdate = defineCommand({
       Policies: links([...new Set([...kept, ...policy])]),
     };
     const role = await withErrorPrefix('Error updating ACL role: ', () =>
-      client.put('/v1/acl/role/{id}', { id }, body),
+      client.put('/v1/acl/role/{id}', { id, ...ifUnchanged(known) }, body),
     );
     io.writeOut(formatted(flags, role) ?? roleDetails(role));
     return 0;

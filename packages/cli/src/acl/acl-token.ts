@@ -1,4 +1,5 @@
 import type { ACLTokenRequest, ApiClient } from '@steppe/api';
+import { ifUnchanged } from '@steppe/api/internal';
 import { isUuid } from '@steppe/domain';
 import type { FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -110,7 +111,7 @@ export const aclTokenUpdate = defineCommand({
       ...(roles.length === 0 ? {} : { Roles: roles }),
     };
     const token = await withErrorPrefix('Error updating token: ', () =>
-      client.put('/v1/acl/token/{accessor}', { accessor }, body),
+      client.put('/v1/acl/token/{accessor}', { accessor, ...ifUnchanged(known) }, body),
     );
     io.writeOut(formatted(flags, token) ?? tokenDetails(token));
     return 0;

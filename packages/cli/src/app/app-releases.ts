@@ -1,3 +1,4 @@
+import { describeRelease } from '@steppe/api/internal';
 import { formatTable } from '../format/columns.js';
 import { formatTime } from '../format/time.js';
 import { defineCommand } from '../shared/command.js';
@@ -15,11 +16,11 @@ export const appReleases = defineCommand({
       Builder: undefined,
       Serving: !Stopped && release.Version === Serving,
     }));
-    const rows = releases.map((each) => [
+    const rows = Releases.map((each) => [
       `${each.Version}`,
       formatTime(each.Time),
-      each.Kind === 'revert' ? `${each.Automatic ? 'automatic ' : ''}revert to ${each.Origin}` : each.Kind,
-      `${each.Outcome}${each.Serving ? ', serving' : ''}`,
+      describeRelease(each, Releases),
+      `${each.Outcome}${!Stopped && each.Version === Serving ? ', serving' : ''}`,
       each.Revertible ? 'yes' : 'no',
       each.Commit.replace(/^([\da-f]{8})[\da-f]+/, '$1') || '-',
       each.Author || '-',

@@ -1,4 +1,5 @@
 import type { Allocation, AllocationListStub, ApiClient } from '@steppe/api';
+import { restartUntilHealthy } from '@steppe/api/internal';
 import { goQuote } from '@steppe/values';
 import { placementReasons } from '#workstation';
 import { isClientTerminal } from '../alloc/alloc-state.js';
@@ -30,9 +31,12 @@ export class AllocRestarter {
     this.#context = context;
   }
 
-  /** Resolves when the allocation, or the one that replaces it, runs again. */
-  async restart(alloc: AllocationListStub): Promise<void> {
-    const { job, options, log } = this.#context;
+  /**
+   * Restarts an allocation, and resolves when the next batch may follow.
+   * @param isLast - whether no batch follows, so that nothing depends on the allocation's health
+   */
+  async restart(alloc: AllocationListStub, isLast: boolean): Promise<void> {
+    const { job, options, signal, log } = this.#context;
     const where = `allocation ${this.#quotedId(alloc.ID)} for group ${goQuote(alloc.TaskGroup)}`;
     if (options.isRescheduling) {
       log(`Rescheduling ${where}`);
@@ -40,12 +44,22 @@ export class AllocRestarter {
       return;
     }
     const key = { id: alloc.ID, ...inNamespace(job.namespace) };
-    const own = options.tasks.filter((task) => hasTask(alloc, task));
-    for (const task of own.length === 0 ? [''] : own) {
-      const what = task === '' ? `${options.allTasks ? 'all' : 'running'} tasks` : `task ${goQuote(task)}`;
-      log(`Restarting ${what} in ${where}`);
-      await this.#client.put('/v1/client/allocation/{id}/restart', key, { TaskName: task, AllTasks: options.allTasks });
-    }
+    const tasks = options.tasks.filter((task) => hasTask(alloc, task));
+    const restartTasks = async (): Promise<void> => {
+      for (const task of tasks.length === 0 ? [''] : tasks) {
+        const what = task === '' ? `${options.allTasks ? 'all' : 'running'} tasks` : `task ${goQuote(task)}`;
+        log(`Restarting ${what} in ${where}`);
+        await this.#client.put('/v1/client/allocation/{id}/restart', key, {
+          TaskName: task,
+          AllTasks: options.allTasks,
+        });
+      }
+    };
+    if (isLast || !options.awaitsHealth) return restartTasks();
+    await restartUntilHealthy(this.#client, { id: alloc.ID, namespace: job.namespace, tasks, signal }, async () => {
+      await restartTasks();
+      log(`Waiting for ${where} to be healthy`);
+    });
   }
 
   async #replace(alloc: AllocationListStub): Promise<void> {

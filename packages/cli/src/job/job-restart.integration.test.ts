@@ -20,6 +20,7 @@ const start = async (script: Script = {}): Promise<ScriptedAgent> => {
     'GET /v1/job/web': jobOf('web'),
     'GET /v1/job/web/allocations': ALLOCS,
     'GET /v1/job/web/deployments': [successfulDeployment()],
+    [`GET /v1/allocation/${ALLOC_ID}`]: allocOf(),
     [restartOf(ALLOC_ID)]: {},
     [restartOf(OTHER_ID)]: {},
     ...script,
@@ -64,6 +65,14 @@ describe('in place', () => {
     expect(timeless(out)).toContain(`Restarting task "log" in allocation "${OTHER_ID}" for group "app"\n`);
     expect(requests.at(-1)?.body).toEqual({ TaskName: 'log', AllTasks: false });
     expect((await run('job restart', ['-yes', '-group=none', 'web'])).out).toBe('No allocations to restart\n');
+  });
+
+  test('restarts no other allocation after one has failed to come back, unless a wait is given', async () => {
+    const { run, requests } = await start({ [`GET /v1/allocation/${ALLOC_ID}`]: allocOf({ ClientStatus: 'failed' }) });
+    const { code, error } = await run('job restart', ['-on-error=fail', 'web']);
+    expect([code, error]).toEqual([1, expect.stringContaining('allocation "5b1c0d9a": its status is "failed"')]);
+    expect(requests.filter(({ method }) => method === 'PUT')).toHaveLength(1);
+    expect((await run('job restart', ['-on-error=fail', '-batch-wait=0s', 'web'])).code).toBe(0);
   });
 
   test('leaves the allocations to a deployment', async () => {

@@ -1,7 +1,7 @@
 import type { AllocationListStub } from '@steppe/api';
+import { reasonNotToRestart } from '@steppe/api/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
-import { displayId } from '../format/cells.js';
 import { formatTime } from '../format/time.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand } from '../shared/command.js';
@@ -20,7 +20,7 @@ const FLAGS = {
 export const jobRestart = defineCommand({
   flags: FLAGS,
   takes: '<job>',
-  help: 'Restarts the running allocations of a job, one at a time or in batches. Does not create a new version, and aborts if a deployment is active.',
+  help: 'Restarts the running allocations of a job, one at a time or in batches. A batch that restarts in place must be healthy again before the next begins. Does not create a new version, and aborts if a deployment is active.',
   run: async ({ flags, args, io }) => {
     const id = requireJobId(args);
     const options = restartOptions(flags, io);
@@ -55,10 +55,9 @@ export const jobRestart = defineCommand({
 
 /** Why an allocation is not restarted; `undefined` if it is. */
 function reasonToSkip(alloc: AllocationListStub, { groups, tasks }: RestartOptions): string | undefined {
-  const { ClientStatus, DesiredStatus, NextAllocation, TaskGroup } = alloc;
-  if (DesiredStatus !== 'run') return 'it is stopping';
-  if (ClientStatus !== 'running') return `its status is ${goQuote(ClientStatus)}`;
-  if (NextAllocation) return `it has been replaced by ${goQuote(displayId(NextAllocation, true))}`;
+  const { TaskGroup } = alloc;
+  const reason = reasonNotToRestart(alloc);
+  if (reason !== undefined) return reason;
   if (groups.length > 0 && !groups.includes(TaskGroup)) return `it belongs to the group ${goQuote(TaskGroup)}`;
   return tasks.length > 0 && !tasks.some((task) => hasTask(alloc, task)) ? 'it has no such task' : undefined;
 }

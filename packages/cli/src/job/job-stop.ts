@@ -1,6 +1,7 @@
 import type { ApiClient } from '@steppe/api';
+import { readPurgeWarning } from '@steppe/api/internal';
 import { goQuote, type FlagTable, type FlagValues } from '@steppe/values';
-import { withErrorPrefix } from '@steppe/values/internal';
+import { oneLine, withErrorPrefix } from '@steppe/values/internal';
 import { MONITOR_FLAGS, reportEvaluation } from '../eval/report-evaluation.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { CLIENT_FLAGS, createCommandClient, defineCommand, UsageError } from '../shared/command.js';
@@ -33,6 +34,8 @@ export const jobStop = defineCommand({
 
 async function stop(client: ApiClient, prefix: string, flags: Flags, io: CliIo): Promise<number> {
   const job = await findJob(client, prefix);
+  const warning = flags.purge === true ? await readPurgeWarning(client, job) : undefined;
+  if (warning !== undefined) io.writeError(`Warning: ${oneLine(warning)}\n`);
   const isSure = job.id === prefix || flags.yes === true;
   if (!isSure && !(await confirm(io, `Are you sure you want to stop job ${goQuote(job.id)}?`))) return 0;
   // Only Nomad Enterprise has this parameter, so the generated types lack it.

@@ -12,7 +12,7 @@ export const RESTART_FLAGS = {
   'batch-wait': {
     kind: 'string',
     value: 'duration',
-    usage: 'time to wait between batches, or "ask" to decide after each one; default none',
+    usage: 'time to wait between batches, or "ask" to decide after each one; default: until the batch is healthy',
   },
   group: { kind: 'strings', usage: 'restart only allocations of this group; may be repeated' },
   task: { kind: 'strings', usage: 'restart only this task; may be repeated' },
@@ -37,6 +37,8 @@ export interface RestartOptions {
   readonly batchSize: (total: number) => number;
   /** Nanoseconds between batches. */
   readonly batchWait: bigint | 'ask';
+  /** Whether a batch that restarts in place must be healthy before the next. A wait that the user gives replaces that. */
+  readonly awaitsHealth: boolean;
   readonly onError: 'ask' | 'fail' | 'continue';
 }
 
@@ -73,6 +75,7 @@ export function restartOptions(
     noShutdownDelay: flags['no-shutdown-delay'] === true,
     batchSize: batchSizeOf(flags['batch-size'] ?? '1'),
     batchWait: wait === 'ask' ? 'ask' : waitOf(wait),
+    awaitsHealth: flags['batch-wait'] === undefined,
     onError,
   };
 }

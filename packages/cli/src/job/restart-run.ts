@@ -1,4 +1,5 @@
 import type { AllocationListStub, ApiClient } from '@steppe/api';
+import { findActiveDeployment } from '@steppe/api/internal';
 import { abortable } from '@steppe/runtime/internal';
 import { errorMessage, formatGoDuration, goQuote, nanosecondsToMs, parseGoDuration } from '@steppe/values';
 import { oneLine } from '@steppe/values/internal';
@@ -14,8 +15,6 @@ import type { RestartOptions } from './restart-options.js';
 
 /** A deployment of the job replaces its allocations, so they must not be restarted. */
 class DeploymentActive extends Error {}
-
-const ENDED: ReadonlySet<string> = new Set(['successful', 'cancelled', 'failed']);
 
 interface Run {
   readonly client: ApiClient;
@@ -61,14 +60,14 @@ export class RestartRun {
       const batch = allocs.slice(start, start + size);
       if (start > 0 && !(await this.#mayProceed())) return true;
       if (size > 1) this.#writeHeadline(`Restarting ${ordinal(start / size + 1)} batch of ${batch.length} allocations`);
-      const problems = await this.#restartBatch(batch);
+      const isLast = start + size >= allocs.length;
+      const problems = await this.#restartBatch(batch, isLast);
       this.#errors.push(...problems.map(errorMessage));
       if (problems.some((problem) => problem instanceof DeploymentActive)) return false;
       if (problems.some((problem) => problem.cause instanceof PlacementFailed)) {
         this.#writeHeadline('Stopping job restart due to unrecoverable error');
         return false;
       }
-      const isLast = start + size >= allocs.length;
       if (problems.length === 0 || isLast || this.#run.options.onError === 'continue') continue;
       if (this.#run.options.onError === 'fail') {
         this.#writeHeadline('Stopping job restart due to error');
@@ -80,13 +79,13 @@ export class RestartRun {
     return false;
   }
 
-  async #restartBatch(batch: readonly AllocationListStub[]): Promise<readonly Error[]> {
+  async #restartBatch(batch: readonly AllocationListStub[], isLast: boolean): Promise<readonly Error[]> {
     const { restarter, signal, isVerbose } = this.#run;
     const active = await this.#findActiveDeployment();
     if (active !== undefined) return [active];
     const results = await Promise.all(
       batch.map((alloc) =>
-        restarter.restart(alloc).then(
+        restarter.restart(alloc, isLast).then(
           () => [],
           (error: unknown) => {
             signal.throwIfAborted();
@@ -101,11 +100,7 @@ export class RestartRun {
 
   async #findActiveDeployment(): Promise<DeploymentActive | undefined> {
     const { client, job, isVerbose } = this.#run;
-    const deployments = await client.get('/v1/job/{id}/deployments', {
-      ...job,
-      all: true,
-    });
-    const active = deployments.find(({ Status }) => !ENDED.has(Status));
+    const active = await findActiveDeployment(client, job);
     return active === undefined
       ? undefined
       : new DeploymentActive(`Deployment ${goQuote(displayId(active.ID, isVerbose))} is ${goQuote(active.Status)}`);

@@ -1,4 +1,5 @@
-import { UnexpectedResponse, type ApiClient, type Namespace } from '@steppe/api';
+import { type ApiClient, type Namespace } from '@steppe/api';
+import { ifUnchanged, unlessMissing } from '@steppe/api/internal';
 import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';
 import { withErrorPrefix } from '@steppe/values/internal';
@@ -80,12 +81,13 @@ export const namespaceApply = defineCommand({
       what: 'namespace',
       parseHcl: (source: string) => encodeNamespace(parseNamespaceHcl(source)),
     };
-    const body = isFile ? await readNamed(given, reading, io) : await fetchNamespaceOrNew(client, given);
+    const stored = isFile ? undefined : await fetchNamespace(client, given);
+    const body = isFile ? await readNamed(given, reading, io) : (stored ?? { Name: given });
     const changes = {
       ...(flags['max-priority'] !== undefined && { MaxPriority: flags['max-priority'] }),
       ...(flags['static-ports'] !== undefined && { StaticPorts: flags['static-ports'] }),
     };
-    const fetchLimits = async (): Promise<Namespace['Limits']> => (await fetchNamespaceOrNew(client, body.Name)).Limits;
+    const fetchLimits = async (): Promise<Namespace['Limits']> => (await fetchNamespace(client, body.Name))?.Limits;
     const ofFile = isFile ? limitsIn(body) : undefined;
     const Limits = Object.keys(changes).length === 0 ? ofFile : { ...(ofFile ?? (await fetchLimits())), ...changes };
     const described = {
@@ -94,7 +96,11 @@ export const namespaceApply = defineCommand({
       ...(flags.description === undefined ? {} : { Description: flags.description }),
       ...(flags.quota === undefined ? {} : { Quota: flags.quota }),
     };
-    await withErrorPrefix('Error applying namespace specification: ', () => client.put('/v1/namespace', {}, described));
+    // Flags change only a part of the namespace, so the rest must still be as it was read.
+    const check = isFile ? {} : ifUnchanged(stored);
+    await withErrorPrefix('Error applying namespace specification: ', () =>
+      client.put('/v1/namespace', check, described),
+    );
     if (Limits !== undefined && (await fetchLimits()) === undefined)
       throw new Error(
         'The namespace was applied, but this region shows no limits for it. Nomad has none, and in Steppe they can take a moment to arrive from the authoritative region.',
@@ -130,15 +136,11 @@ function limitsIn(file: object): object | undefined {
   return limits;
 }
 
-/** The existing namespace, or a new one. */
-async function fetchNamespaceOrNew(client: ApiClient, name: string): Promise<Pick<Namespace, 'Name' | 'Limits'>> {
-  try {
-    return await client.get('/v1/namespace/{name}', { name });
-  } catch (error) {
-    if (error instanceof UnexpectedResponse && error.status === 404) return { Name: name };
-    throw error;
-  }
-}
+const fetchNamespace = (
+  client: ApiClient,
+  name: string,
+): Promise<Pick<Namespace, 'Name' | 'Limits' | 'Hash'> | undefined> =>
+  unlessMissing(client.get('/v1/namespace/{name}', { name, hashes: true }));
 
 function namespaceDetails({
   Name,

@@ -8,6 +8,7 @@ export const ACL_ERRORS = {
   ACL_POLICY_NAME_MISSING: { status: 400, text: 'Missing Policy Name' },
   ACL_POLICY_NAME_MISMATCH: { status: 400, text: 'ACL policy name does not match request path' },
   ACL_TOKEN_UNKNOWN: { status: 404, text: 'ACL token not found' },
+  ACL_LAST_MANAGEMENT_TOKEN: { status: 400 },
   ACL_TOKENS_UNKNOWN: { status: 400 },
   ACL_TOKEN_ACCESSOR_MISSING: { status: 400, text: 'Missing Token Accessor' },
   ACL_TOKEN_ACCESSOR_MISMATCH: { status: 400, text: 'ACL token accessor does not match request path' },
@@ -34,6 +35,8 @@ export const ACL_ERRORS = {
   ACL_ROLE_URI_INVALID: { status: 400, text: 'invalid URI' },
   ACL_BODY_INVALID: { status: 400, text: (reason: string) => `failed to decode request body: ${reason}` },
   ACL_EXPLAIN_INVALID: { status: 400, text: (reason: string) => reason },
+  // Namespaces and nodes share this code, and a code can be in only one table.
+  CAS_CONFLICT: { status: 409 },
 } as const satisfies ErrorTable;
 
 export const aclError = errorFactory(ACL_ERRORS);

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { defineContract, LEADER_OF_REGION } from '@steppe/http';
 import { AUTHORITATIVE } from '@steppe/http/internal';
 import { listOf, orNull, PREFIX } from '@steppe/http/schema';
+import { HASH } from '../shared/hash-parameter.js';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
 import { POLICY_BODY } from './requests.js';
@@ -39,7 +40,7 @@ export const policyContracts = (config: AgentConfig) => ({
     methods: ['PUT', 'POST'],
     summary: 'Add or replace a policy.',
     body: POLICY_BODY,
-    describes: {},
+    describes: { query: HASH },
     answeredBy: AUTHORITATIVE,
     acl: MANAGEMENT_DENIED,
   }),

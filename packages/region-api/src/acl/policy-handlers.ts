@@ -3,6 +3,7 @@ import { encodeAclPolicy, encodeAclPolicyStub, isUuid, type AclPolicy } from '@s
 import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers } from '@steppe/http';
 import { ownPolicyNames, type AclPolicies, type StateReads } from '@steppe/region/internal';
 import { ACL_POLICIES, ACL_ROLES, ACL_TOKENS } from '@steppe/state/internal';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';
@@ -55,7 +56,7 @@ export class PolicyHandlers implements RouteHandlers<ReturnType<typeof policyCon
   async upsertPolicy(request: ApiRequest): Promise<Reply> {
     const policy = await POLICY_BODY.read(request);
     if (policy.name !== nameOf(request)) throw aclError('ACL_POLICY_NAME_MISMATCH');
-    const { index } = await this.#deps.policies.upsert(policy);
+    const { index } = await this.#deps.policies.upsert(policy, hashParameter(request.query));
     return empty(200, writeHeaders(index));
   }
 

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { LEADER_OF_REGION } from '@steppe/http';
 import { AUTHORITATIVE } from '@steppe/http/internal';
 import { listOf, PREFIX } from '@steppe/http/schema';
+import { HASH } from '../shared/hash-parameter.js';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
 import { ROLE_BODY } from './requests.js';
@@ -56,7 +57,7 @@ export const roleContracts = (config: AgentConfig) => ({
     methods: ['PUT', 'POST'],
     summary: 'Change a role.',
     body: ROLE_BODY,
-    describes: { reply: ACL_ROLE },
+    describes: { query: HASH, reply: ACL_ROLE },
     answeredBy: AUTHORITATIVE,
     acl: MANAGEMENT_DENIED,
   }),

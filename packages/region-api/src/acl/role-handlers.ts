@@ -3,6 +3,7 @@ import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers 
 import { ownRoleIds, roleByName, type AclRoles, type StateReads } from '@steppe/region/internal';
 import type { StateReader, WatchTarget } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state/internal';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';
@@ -52,7 +53,7 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
   async updateRole(request: ApiRequest): Promise<Reply> {
     const role = await ROLE_BODY.read(request);
     if (role.id !== idOf(request)) throw aclError('ACL_ROLE_ID_MISMATCH');
-    return this.#upsert(role);
+    return this.#upsert(role, hashParameter(request.query));
   }
 
   async deleteRole(request: ApiRequest): Promise<Reply> {
@@ -75,8 +76,8 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
     return json(encodeAclRole(role), readHeaders(read));
   }
 
-  async #upsert(input: AclRole): Promise<Reply> {
-    const { index, value } = await this.#deps.roles.upsert(input);
+  async #upsert(input: AclRole, hash?: string): Promise<Reply> {
+    const { index, value } = await this.#deps.roles.upsert(input, hash);
     return json(encodeAclRole(value), writeHeaders(index));
   }
 }

@@ -2,6 +2,7 @@ import type { AgentConfig } from '@steppe/config';
 import { defineContract, LEADER_OF_REGION } from '@steppe/http';
 import { CHOSEN_BY_HANDLER } from '@steppe/http/internal';
 import { INTEGER, listOf, objectOf } from '@steppe/http/schema';
+import { HASH } from '../shared/hash-parameter.js';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from './acl-contract.js';
 import { aclError } from './errors.js';
 import { EXCHANGE_BODY, TOKEN_BODY } from './requests.js';
@@ -67,7 +68,7 @@ export const tokenContracts = (config: AgentConfig) => ({
     methods: ['PUT', 'POST'],
     summary: 'Change or import a token.',
     body: TOKEN_BODY,
-    describes: { reply: ACL_TOKEN },
+    describes: { query: HASH, reply: ACL_TOKEN },
     answeredBy: CHOSEN_BY_HANDLER,
     acl: MANAGEMENT_DENIED,
   }),

@@ -12,6 +12,7 @@ import {
 import { withRoleNames, type AclTokens, type OneTimeTokens, type StateReads } from '@steppe/region/internal';
 import type { StateReader, StateStore, WatchTarget } from '@steppe/state';
 import { ACL_ROLES, ACL_TOKENS, creationOrder, listSteps } from '@steppe/state/internal';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
@@ -82,7 +83,7 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
   readonly updateToken = this.#inOwningRegion(async (request) => {
     const token = await TOKEN_BODY.read(request);
     if (token.accessorId !== accessorOf(request)) throw aclError('ACL_TOKEN_ACCESSOR_MISMATCH');
-    return this.#upsert(token);
+    return this.#upsert(token, hashParameter(request.query));
   });
 
   readonly deleteToken = this.#inOwningRegion(async (request) => {
@@ -110,8 +111,8 @@ export class TokenHandlers implements RouteHandlers<ReturnType<typeof tokenContr
     return { choose: async (request) => ((await this.#isGlobal(request)) ? 'authoritative' : 'leader'), handle };
   }
 
-  async #upsert(input: AclToken): Promise<Reply> {
-    const { index, value } = await this.#deps.tokens.upsert(input);
+  async #upsert(input: AclToken, hash?: string): Promise<Reply> {
+    const { index, value } = await this.#deps.tokens.upsert(input, hash);
     return json(encodeAclToken(value), writeHeaders(index));
   }
 

@@ -39,6 +39,7 @@ const RELEASE = named(
     },
     {
       Builder: { ...TEXT, description: 'The accessor ID of the token that has handed it in as code, or management.' },
+      ChangesValues: { ...FLAG, description: 'Present if it is known to have changed stored values.' },
     },
   ),
 );

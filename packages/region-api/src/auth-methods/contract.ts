@@ -5,6 +5,7 @@ import { AUTHORITATIVE, decodedBody } from '@steppe/http/internal';
 import { listOf } from '@steppe/http/schema';
 import { aclContract, failingAclRoute, MANAGEMENT_DENIED } from '../acl/acl-contract.js';
 import { defineResource } from '../resource.js';
+import { HASH } from '../shared/hash-parameter.js';
 import { AUTH_METHOD_ERRORS, authMethodError } from './errors.js';
 import {
   AUTH_METHOD,
@@ -58,7 +59,7 @@ export const AUTH_METHODS_API = defineResource({
       path: '/v1/acl/auth-method/:name',
       summary: 'Change an auth method. Omitted fields keep their values.',
       body: METHOD_BODY,
-      describes: { reply: AUTH_METHOD },
+      describes: { query: HASH, reply: AUTH_METHOD },
     }),
     deleteMethod: aclContract(config, {
       ...WRITE,
@@ -111,7 +112,7 @@ export const AUTH_METHODS_API = defineResource({
       path: '/v1/acl/binding-rule/:id',
       summary: 'Change a binding rule. Omitted fields keep their values.',
       body: RULE_BODY,
-      describes: { reply: BINDING_RULE },
+      describes: { query: HASH, reply: BINDING_RULE },
     }),
     deleteRule: aclContract(config, {
       ...WRITE,

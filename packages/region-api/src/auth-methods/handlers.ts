@@ -11,6 +11,7 @@ import type { AuthMethods, BindingRules, StateReads, Written } from '@steppe/reg
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { writeHeaders } from '../acl/write-headers.js';
 import type { HandlersOf } from '../resource.js';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { METHOD_BODY, RULE_BODY, type AUTH_METHODS_API } from './contract.js';
@@ -48,7 +49,7 @@ export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
   async updateMethod(request: ApiRequest): Promise<Reply> {
     const change = await METHOD_BODY.read(request);
     if (change.name !== nameOf(request)) throw authMethodError('ACL_AUTH_METHOD_NAME_MISMATCH');
-    return this.#writeMethod(change);
+    return this.#writeMethod(change, hashParameter(request.query));
   }
 
   async deleteMethod(request: ApiRequest): Promise<Reply> {
@@ -75,7 +76,7 @@ export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
   async updateRule(request: ApiRequest): Promise<Reply> {
     const change = await RULE_BODY.read(request);
     if (change.id !== '' && change.id !== idOf(request)) throw authMethodError('ACL_BINDING_RULE_ID_MISMATCH');
-    return this.#writeRule({ ...change, id: idOf(request) });
+    return this.#writeRule({ ...change, id: idOf(request) }, hashParameter(request.query));
   }
 
   async deleteRule(request: ApiRequest): Promise<Reply> {
@@ -83,12 +84,12 @@ export class AuthMethodHandlers implements HandlersOf<typeof AUTH_METHODS_API> {
     return empty(200, writeHeaders(index));
   }
 
-  async #writeMethod(change: AuthMethodChange): Promise<Reply> {
-    return writeReply(await this.#deps.methods.upsert(change), encodeAuthMethod);
+  async #writeMethod(change: AuthMethodChange, hash?: string): Promise<Reply> {
+    return writeReply(await this.#deps.methods.upsert(change, hash), encodeAuthMethod);
   }
 
-  async #writeRule(change: BindingRuleChange): Promise<Reply> {
-    return writeReply(await this.#deps.rules.upsert(change), encodeBindingRule);
+  async #writeRule(change: BindingRuleChange, hash?: string): Promise<Reply> {
+    return writeReply(await this.#deps.rules.upsert(change, hash), encodeBindingRule);
   }
 }
 

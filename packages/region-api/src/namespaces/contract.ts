@@ -1,8 +1,9 @@
 import { NAMESPACE_WIRE } from '@steppe/domain';
 import { defineContract, LEADER_OF_REGION, MANAGEMENT, type AclRule } from '@steppe/http';
 import { AUTHORITATIVE, checkedLater, Permission, wireBody, type HandlerCheck } from '@steppe/http/internal';
-import { FILTER, listOf, PREFIX } from '@steppe/http/schema';
+import { FILTER, FLAG, listOf, PREFIX } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { HASH } from '../shared/hash-parameter.js';
 import { NAMESPACE_ERRORS } from './errors.js';
 import { NAMESPACE_INPUT, NAMESPACE_OUTPUT } from './schemas.js';
 
@@ -10,6 +11,7 @@ export const USE_NAMESPACE = new Permission((namespace: string) => ({ check: 'Ns
 export const EACH_NAMESPACE: HandlerCheck = USE_NAMESPACE.labeled((check) => `of each namespace ${check}`);
 export const NAMESPACE_BODY = wireBody(NAMESPACE_INPUT, NAMESPACE_WIRE, { name: 'Namespace' });
 
+const HASHES = { hashes: { ...FLAG, description: 'Adds the `Hash` that a write can require. Specific to Steppe.' } };
 const READ = { commonParameters: true, answeredBy: LEADER_OF_REGION } as const;
 const WRITE = { commonParameters: true, answeredBy: AUTHORITATIVE } as const;
 
@@ -28,7 +30,7 @@ export const NAMESPACES_API = defineResource({
       path: '/v1/namespaces',
       methods: ['GET'],
       summary: 'List the namespaces in which the caller has any permission.',
-      describes: { query: { ...PREFIX, ...FILTER }, blocks: true, reply: listOf(NAMESPACE_OUTPUT) },
+      describes: { query: { ...PREFIX, ...FILTER, ...HASHES }, blocks: true, reply: listOf(NAMESPACE_OUTPUT) },
       acl: checkedLater(EACH_NAMESPACE),
     }),
     upsert: defineContract({
@@ -37,7 +39,7 @@ export const NAMESPACES_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create or replace a namespace.',
       body: NAMESPACE_BODY,
-      describes: {},
+      describes: { query: HASH },
       acl: MANAGEMENT,
     }),
     read: defineContract({
@@ -45,7 +47,7 @@ export const NAMESPACES_API = defineResource({
       path: '/v1/namespace/:name',
       methods: ['GET'],
       summary: 'Read a namespace.',
-      describes: { blocks: true, reply: NAMESPACE_OUTPUT },
+      describes: { query: HASHES, blocks: true, reply: NAMESPACE_OUTPUT },
       acl: ANY_CAPABILITY,
     }),
     upsertByName: defineContract({
@@ -54,7 +56,7 @@ export const NAMESPACES_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Create or replace the namespace with this name.',
       body: NAMESPACE_BODY,
-      describes: {},
+      describes: { query: HASH },
       acl: MANAGEMENT,
     }),
     delete: defineContract({

@@ -1,10 +1,13 @@
+import type { Namespace } from '@steppe/domain';
 import { encodeNamespace } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
-import { namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region/internal';
+import { flagParameter } from '@steppe/http/internal';
+import { hashNamespace, namespacesOf, regionError, type Namespaces, type StateReads } from '@steppe/region/internal';
 import { REQUEST_SLICER } from '@steppe/runtime/internal';
 import { NAMESPACES } from '@steppe/state/internal';
 import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { NAMESPACE_BODY, USE_NAMESPACE, type NAMESPACES_API } from './contract.js';
@@ -27,7 +30,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const { prefix, filter } = request.common;
     const visible = namespacesOf(read.value)
       .filter(({ name }) => name.startsWith(prefix) && mayUse(name))
-      .map(encodeNamespace);
+      .map(encoderFor(request));
     const shown = await REQUEST_SLICER.run(
       filterRows(visible, filter, (each) => each),
       request,
@@ -43,7 +46,7 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     const read = await readRows(this.#deps.reads, request, [{ table: NAMESPACES, key: nameOf(request) }]);
     const namespace = namespacesOf(read.value).find(({ name }) => name === nameOf(request));
     if (namespace === undefined) throw regionError('NAMESPACE_NOT_FOUND');
-    return json(encodeNamespace(namespace), readHeaders(read));
+    return json(encoderFor(request)(namespace), readHeaders(read));
   }
 
   upsertByName(request: ApiRequest): Promise<Reply> {
@@ -59,9 +62,14 @@ export class NamespaceHandlers implements HandlersOf<typeof NAMESPACES_API> {
     if (name !== undefined && namespace.name !== name) {
       throw regionError('NAMESPACE_REFUSED', 'Namespace name does not match request path');
     }
-    return done(await this.#deps.namespaces.upsert(namespace));
+    return done(await this.#deps.namespaces.upsert(namespace, hashParameter(request.query)));
   }
 }
+
+const encoderFor = ({ query }: ApiRequest): ((namespace: Namespace) => Record<string, unknown>) =>
+  flagParameter(query, 'hashes')
+    ? (namespace) => ({ ...encodeNamespace(namespace), Hash: hashNamespace(namespace) })
+    : encodeNamespace;
 
 const nameOf = ({ path }: Pick<ApiRequest, 'path'>): string => path['name'] ?? '';
 

@@ -4,6 +4,7 @@ import { FLAG, listOf } from '@steppe/http/schema';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import { ALLOCATION } from '../allocations/schemas.js';
 import { defineResource } from '../resource.js';
+import { CAS } from '../shared/cas-parameter.js';
 import { OPTIONAL_PAGES } from '../shared/optional-pages.js';
 import { EACH_VARIABLE } from '../variables/contract.js';
 import { NODE_ERRORS } from './errors.js';
@@ -67,7 +68,7 @@ export const NODES_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Start, change or cancel the drain of a node.',
       body: DRAIN_BODY,
-      describes: { reply: NODE_CHANGED },
+      describes: { query: CAS, reply: NODE_CHANGED },
       acl: NODE_WRITE,
     }),
     listAllocations: defineContract({

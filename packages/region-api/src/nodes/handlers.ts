@@ -19,6 +19,7 @@ import { briefAllocation, fullAllocation } from '../allocations/allocation-shape
 import { includedJobs } from '../allocations/allocation-targets.js';
 import { READ_ALLOCATION } from '../allocations/contract.js';
 import type { HandlersOf } from '../resource.js';
+import { casParameter } from '../shared/cas-parameter.js';
 import type { ClusterView } from '../shared/cluster-view.js';
 import { EncodedLists } from '../shared/encoded-lists.js';
 import { listReply } from '../shared/list-reply.js';
@@ -85,7 +86,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
 
   async setDrain(request: ApiRequest): Promise<Reply> {
     const drain = await DRAIN_BODY.read(request);
-    return nodeChanged(await this.#deps.availability.setDrain(idOf(request), drain));
+    return nodeChanged(await this.#deps.availability.setDrain(idOf(request), drain, casParameter(request.query)));
   }
 
   async listAllocations(request: ApiRequest<{ readonly brief: boolean }>): Promise<Reply> {

@@ -31,6 +31,7 @@ function decodeDrain(body: Buffer) {
   return {
     spec: spec === undefined ? undefined : decodeSpec(spec),
     markEligible: flag(fields, 'MarkEligible'),
+    keepsDeadline: flag(fields, 'KeepDeadline'),
     meta: decodeMeta(fields.get('meta') ?? {}),
   };
 }

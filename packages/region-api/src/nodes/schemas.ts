@@ -108,6 +108,7 @@ export const DRAIN_REQUEST = named(
           },
         ),
       ),
+      KeepDeadline: { ...FLAG, description: 'A drain that is under way keeps its deadline. Specific to Steppe.' },
       MarkEligible: FLAG,
       Meta: orNull(mapOf(TEXT)),
       NodeID: TEXT,

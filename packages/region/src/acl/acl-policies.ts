@@ -2,6 +2,7 @@ import { preparePolicy, type AclResource } from '@steppe/acl';
 import type { AclPolicy } from '@steppe/domain';
 import type { Indexed, StateStore } from '@steppe/state';
 import { ACL_POLICIES } from '@steppe/state/internal';
+import { requireHash } from '../check-and-set.js';
 
 /** Writes ACL policies. */
 export class AclPolicies {
@@ -16,12 +17,14 @@ export class AclPolicies {
 
   /**
    * Adds a policy, or replaces the one with the same name.
-   * @throws ACL_REQUEST_INVALID, and what a transaction throws
+   * @throws ACL_REQUEST_INVALID, CAS_CONFLICT, and what a transaction throws
    */
-  upsert(policy: AclPolicy): Promise<Indexed<void>> {
-    return this.#state.transact((tx) =>
-      tx.put(ACL_POLICIES, preparePolicy(policy, tx.get(ACL_POLICIES, policy.name), this.#resources)),
-    );
+  upsert(policy: AclPolicy, expectedHash?: string): Promise<Indexed<void>> {
+    return this.#state.transact((tx) => {
+      const existing = tx.get(ACL_POLICIES, policy.name);
+      requireHash('policy', existing, expectedHash);
+      tx.put(ACL_POLICIES, preparePolicy(policy, existing, this.#resources));
+    });
   }
 
   /** Deletes a policy. Tokens and roles keep its name, which then grants nothing. */

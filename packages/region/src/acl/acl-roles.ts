@@ -3,6 +3,7 @@ import { newAclId } from '@steppe/acl/internal';
 import type { AclRole } from '@steppe/domain';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { ACL_POLICIES, ACL_ROLES } from '@steppe/state/internal';
+import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 
 export function roleByName(reader: StateReader, name: string): AclRole | undefined {
@@ -20,10 +21,11 @@ export class AclRoles {
 
   /**
    * Adds a role, or changes the one with the same id.
-   * @throws ACL_REQUEST_INVALID, ACL_CONFLICT, and what a transaction throws
+   * @throws ACL_REQUEST_INVALID, ACL_CONFLICT, CAS_CONFLICT, and what a transaction throws
    */
-  async upsert(input: AclRole): Promise<Indexed<AclRole>> {
+  async upsert(input: AclRole, expectedHash?: string): Promise<Indexed<AclRole>> {
     const { index, value: id } = await this.#state.transact((tx) => {
+      requireHash('role', tx.get(ACL_ROLES, input.id), expectedHash);
       const { role, isUnchanged } = prepareRole(input, {
         roleById: (roleId) => tx.get(ACL_ROLES, roleId),
         roleByName: (name) => roleByName(tx, name),

@@ -6,9 +6,11 @@ import type { Clock } from '@steppe/runtime';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { ACL_ROLES, ACL_TOKENS, NODE_SECRETS } from '@steppe/state/internal';
 import type { Secret } from '@steppe/values';
+import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import { nowNs } from './acl-clock.js';
 import { roleByName } from './acl-roles.js';
+import { requireOtherManager } from './last-manager.js';
 
 /** Whether a token or a node already has this secret. */
 export function isSecretTaken(reader: StateReader, secret: Secret): boolean {
@@ -40,10 +42,14 @@ export class AclTokens {
     this.#clock = clock;
   }
 
-  /** Adds, changes or imports a token. @throws ACL_REQUEST_INVALID, and what a transaction throws */
-  async upsert(input: AclToken): Promise<Indexed<AclToken>> {
+  /**
+   * Adds, changes or imports a token.
+   * @throws ACL_REQUEST_INVALID, ACL_LAST_MANAGEMENT_TOKEN, CAS_CONFLICT, and what a transaction throws
+   */
+  async upsert(input: AclToken, expectedHash?: string): Promise<Indexed<AclToken>> {
     const { index, value: accessorId } = await this.#state.transact((tx) => {
       const existing = tx.get(ACL_TOKENS, input.accessorId);
+      requireHash('token', existing, expectedHash);
       const { token } = prepareToken(input, this.#limits, {
         existing,
         findRole: (link) => findRole(tx, link),
@@ -51,6 +57,8 @@ export class AclTokens {
         nowNs: nowNs(this.#clock),
         newId: newAclId,
       });
+      if (existing !== undefined && token.type !== 'management')
+        requireOtherManager(tx, { tokens: [existing] }, nowNs(this.#clock));
       const login = existing === undefined ? null : existing.login;
       // Only role ids are stored, because role names may change.
       tx.put(ACL_TOKENS, { ...token, login, roles: token.roles.map(({ id }) => ({ id, name: '' })) });
@@ -62,10 +70,13 @@ export class AclTokens {
     return { index, value: withRoleNames(snapshot, token) };
   }
 
-  /** @throws ACL_TOKENS_UNKNOWN */
+  /** @throws ACL_TOKENS_UNKNOWN, ACL_LAST_MANAGEMENT_TOKEN */
   delete(accessorId: string): Promise<Indexed<void>> {
     return this.#state.transact((tx) => {
-      if (!tx.delete(ACL_TOKENS, accessorId)) throw regionError('ACL_TOKENS_UNKNOWN', accessorId);
+      const token = tx.get(ACL_TOKENS, accessorId);
+      if (token === undefined) throw regionError('ACL_TOKENS_UNKNOWN', accessorId);
+      requireOtherManager(tx, { tokens: [token] }, nowNs(this.#clock));
+      tx.delete(ACL_TOKENS, accessorId);
     });
   }
 }

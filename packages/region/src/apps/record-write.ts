@@ -29,6 +29,7 @@ import {
   withOutcome,
   withVersion,
 } from './releases.js';
+import { changedBetween } from './reverted-values.js';
 
 /** Why a job is written. */
 export interface WriteCause {
@@ -84,7 +85,10 @@ function recordService(tx: StateTransaction, given: Job, cause: WriteCause, writ
           withVersion(before.releases, {
             job,
             previous: isAnew ? undefined : previous,
-            details: detailsOf(before, cause),
+            details: {
+              ...detailsOf(before, cause),
+              ...(previous !== undefined && changedBetween(previous, job).length > 0 && { changesValues: true }),
+            },
           }),
           job,
         );

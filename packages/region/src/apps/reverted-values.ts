@@ -9,7 +9,8 @@ import { readApp } from './read-app.js';
 const envsOf = ({ taskGroups }: Job): readonly Readonly<Record<string, string>>[] =>
   taskGroups.flatMap(({ tasks }) => tasks.map(({ env }) => env));
 
-const changedBetween = (a: Job, b: Job): readonly string[] => revertedValues(envsOf(a), envsOf(b));
+/** Names the stored values that differ between two versions of a job. */
+export const changedBetween = (a: Job, b: Job): readonly string[] => revertedValues(envsOf(a), envsOf(b));
 
 /**
  * Refuses a revert that would change stored values, if its caller has not asked for that.

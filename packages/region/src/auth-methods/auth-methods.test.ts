@@ -59,6 +59,22 @@ const storedSecret = (service = logins): string => secretsOf(service.method('sso
 const storedText = ({ state }: RegionFixture): string =>
   JSON.stringify([...imageOf(state.index, imagePieces(state.snapshot())).tables]);
 
+test('the last management token stays, unless a login can create another', async () => {
+  const tokens = new AclTokens(LIMITS, region);
+  const refusal = { code: 'ACL_LAST_MANAGEMENT_TOKEN' };
+  const expired = decodeAclToken({ AccessorID: 'old', SecretID: 'old', Type: 'management' });
+  await region.state.transact((tx) => tx.put(ACL_TOKENS, { ...expired, expirationTimeNs: 1n }));
+  const create = async () => (await tokens.upsert(decodeAclToken({ Type: 'management' }))).value;
+  const [first, last] = [await create(), await create()];
+  await tokens.delete(first.accessorId);
+  await expect(tokens.delete(last.accessorId)).rejects.toMatchObject(refusal);
+  await expect(tokens.upsert({ ...last, type: 'client', policies: ['read'] })).rejects.toMatchObject(refusal);
+  await putRule({ BindType: 'management' });
+  await tokens.delete(last.accessorId);
+  await login({ sub: 'ann' });
+  await expect(new AuthMethods(LIMITS, region).delete('sso')).rejects.toMatchObject(refusal);
+});
+
 describe('the secrets of a method', () => {
   test('are encrypted with a root key, which stays until they are encrypted again', async () => {
     expect(storedText(region)).toContain('idp.test');

@@ -2,8 +2,10 @@ import type { TokenLimits } from '@steppe/acl';
 import type { AuthMethod, AuthMethodChange } from '@steppe/domain/internal';
 import type { Clock, Logger } from '@steppe/runtime';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
-import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
+import { ACL_TOKENS, AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
+import { requireOtherManager } from '../acl/last-manager.js';
+import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
 import { waitForFirstKey } from '../workload/active-key.js';
@@ -37,14 +39,15 @@ export class AuthMethods {
   /**
    * Adds a method, or changes the one with the same name. A new method starts without rules: those of a deleted
    * namesake were written for another provider's claims.
-   * @throws ACL_REQUEST_INVALID, SIGNING_KEY_MISSING, and what a transaction throws
+   * @throws ACL_REQUEST_INVALID, CAS_CONFLICT, SIGNING_KEY_MISSING, and what a transaction throws
    */
-  async upsert(change: AuthMethodChange): Promise<Written<AuthMethod>> {
+  async upsert(change: AuthMethodChange, expectedHash?: string): Promise<Written<AuthMethod>> {
     const { prepareMethod } = await import('./prepare-method.js');
     const { methodWarnings, unknownKeyWarnings } = await import('./warnings.js');
     const { state, clock, logger } = this.#deps;
     await waitForFirstKey(state);
     const write = (tx: StateTransaction): number => {
+      requireHash('auth method', tx.get(AUTH_METHODS, change.name), expectedHash);
       const method = prepareMethod(change, { reader: tx, limits: this.#limits, nowNs: nowNs(clock) });
       const deleted = deleteLeftoverRules(tx, change.name);
       if (method !== undefined && deleted === 0) tx.put(AUTH_METHODS, sealMethod(tx, method));
@@ -66,8 +69,15 @@ export class AuthMethods {
     return { index: result.index, value, warnings };
   }
 
-  /** Deletes the method's tokens too. Its rules stay, and grant nothing. @throws ACL_AUTH_METHOD_GONE */
+  /**
+   * Deletes the method's tokens too. Its rules stay, and grant nothing.
+   * @throws ACL_AUTH_METHOD_GONE, ACL_LAST_MANAGEMENT_TOKEN
+   */
   async delete(name: string): Promise<Indexed<void>> {
+    // The deletion takes several transactions, so it is refused before the first.
+    const snapshot = this.#deps.state.snapshot();
+    const tokens = [...snapshot.find(ACL_TOKENS, 'method', name)];
+    requireOtherManager(snapshot, { tokens, authMethod: name }, nowNs(this.#deps.clock));
     const { index, value: existed } = await deleteMethod(this.#deps.state, name);
     if (!existed) throw regionError('ACL_AUTH_METHOD_GONE');
     return { index, value: undefined };

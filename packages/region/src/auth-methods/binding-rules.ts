@@ -2,6 +2,7 @@ import type { BindingRule, BindingRuleChange } from '@steppe/domain/internal';
 import type { Indexed } from '@steppe/state';
 import { AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
+import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import type { WriterDeps, Written } from './auth-methods.js';
 
@@ -13,13 +14,17 @@ export class BindingRules {
     this.#deps = deps;
   }
 
-  /** Adds a rule, or changes the one with the same id. @throws ACL_REQUEST_INVALID, and what a transaction throws */
-  async upsert(change: BindingRuleChange): Promise<Written<BindingRule>> {
+  /**
+   * Adds a rule, or changes the one with the same id.
+   * @throws ACL_REQUEST_INVALID, CAS_CONFLICT, and what a transaction throws
+   */
+  async upsert(change: BindingRuleChange, expectedHash?: string): Promise<Written<BindingRule>> {
     const { prepareRule } = await import('./prepare-rule.js');
     const { ruleWarnings, unknownKeyWarnings } = await import('./warnings.js');
     const { state, clock, logger } = this.#deps;
     const { index, value: written } = await state.transact((tx) => {
       const before = tx.get(BINDING_RULES, change.id);
+      requireHash('binding rule', before, expectedHash);
       const rule = prepareRule(change, tx, nowNs(clock));
       if (rule !== before) tx.put(BINDING_RULES, rule);
       const method = tx.get(AUTH_METHODS, rule.authMethod);

@@ -1,5 +1,5 @@
 import type { TokenLimits } from '@steppe/acl';
-import { hashOf, OBJECT_NAME, problemList, requestInvalid } from '@steppe/acl/internal';
+import { hashOf, invalidName, OBJECT_NAME, problemList, requestInvalid } from '@steppe/acl/internal';
 import {
   AUTH_METHOD_CONFIG_WIRE,
   AUTH_METHOD_WIRE,
@@ -119,7 +119,7 @@ function withKeptSecrets(
 function methodProblems(method: Draft, { minTtlNs, maxTtlNs }: TokenLimits): readonly string[] {
   const { name, type, tokenLocality, maxTokenTtlNs: ttlNs } = method;
   const problems: string[] = [];
-  if (!OBJECT_NAME.test(name)) problems.push(`invalid name '${shortened(name)}'`);
+  if (!OBJECT_NAME.test(name)) problems.push(invalidName(shortened(name)));
   if (!['local', 'global'].includes(tokenLocality))
     problems.push(`invalid token locality '${shortened(tokenLocality)}'`);
   if (!['JWT', 'OIDC'].includes(type)) problems.push(`invalid token type '${shortened(type)}'`);

@@ -83,7 +83,7 @@ export { UploadRegistry } from '../uploads/upload-registry.js';
 export { UploadReplica } from '../uploads/upload-replica.js';
 export { versionsWith, type Upload } from '../uploads/upload-rows.js';
 export { contentsOfNamespace } from '../jobs/namespace-contents.js';
-export { deleteManyUploads, Namespaces, namespacesOf } from '../jobs/namespaces.js';
+export { hashNamespace, deleteManyUploads, Namespaces, namespacesOf } from '../jobs/namespaces.js';
 export { deleteUploadsOf } from '../uploads/upload-rows.js';
 export { SchedulerThread } from '../scheduling/threads/scheduler-thread.js';
 export { WaitRepair } from '../time/wait-repair.js';

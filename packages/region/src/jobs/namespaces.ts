@@ -1,8 +1,10 @@
+import { hashOf } from '@steppe/acl/internal';
 import { NAMESPACE_WIRE, type Namespace } from '@steppe/domain';
-import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, limitsProblem } from '@steppe/domain/internal';
+import { BACKUPS_NAMESPACE, DEFAULT_NAMESPACE, encodeNamespace, limitsProblem } from '@steppe/domain/internal';
 import type { Indexed, StateReader, StateStore, StateTransaction } from '@steppe/state';
 import { NAMESPACES, uploadKey, UPLOADS } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
+import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import { batchSizeOf, writeInBatches } from '../scheduling/write-in-batches.js';
 import { deleteUploadsOf } from '../uploads/upload-rows.js';
@@ -17,10 +19,14 @@ export const namespacesOf = (reader: StateReader): readonly Namespace[] =>
     { ...NAMESPACE_WIRE.empty, name: DEFAULT_NAMESPACE, description: 'Default shared namespace' },
   ]);
 
+/** A hash of what a write can change, which is the same in every region. */
+export const hashNamespace = (namespace: Namespace): string =>
+  hashOf([JSON.stringify(encodeNamespace({ ...namespace, createIndex: 0, modifyIndex: 0 }))]);
+
 /** @throws NAMESPACE_REFUSED */
 export function checkNamespace({ name, description, limits }: Namespace): void {
   if (!NAMESPACE_NAME.test(name) && name !== BACKUPS_NAMESPACE)
-    throw refused(`invalid name ${goQuote(name)}. Must match regex ${NAMESPACE_NAME.source}`);
+    throw refused(`invalid name ${goQuote(name)}: a name has 1 to 128 letters, digits and dashes`);
   if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
   const problem = limits && limitsProblem(limits);
   if (problem !== undefined) throw refused(problem);
@@ -44,11 +50,15 @@ export class Namespaces {
 
   /**
    * Adds a namespace, or replaces the one with the same name. Its limits stay unless new ones are given.
-   * @throws NAMESPACE_REFUSED, and what a transaction throws
+   * @throws NAMESPACE_REFUSED, CAS_CONFLICT, and what a transaction throws
    */
-  upsert(namespace: Namespace): Promise<Indexed<void>> {
+  upsert(namespace: Namespace, expectedHash?: string): Promise<Indexed<void>> {
     checkNamespace(namespace);
-    return this.#state.transact((tx) => tx.put(NAMESPACES, withKeptLimits(tx, namespace)));
+    return this.#state.transact((tx) => {
+      const existing = namespacesOf(tx).find(({ name }) => name === namespace.name);
+      requireHash('namespace', existing && { hash: hashNamespace(existing) }, expectedHash);
+      tx.put(NAMESPACES, withKeptLimits(tx, namespace));
+    });
   }
 
   /** @throws NAMESPACE_NOT_FOUND, NAMESPACE_REFUSED if anything in it would be orphaned, and what a transaction throws */

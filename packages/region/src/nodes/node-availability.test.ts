@@ -168,3 +168,10 @@ describe('a drain', () => {
     await drainer.stop();
   });
 });
+
+test('a drain is not changed by a caller who has read an older node', async () => {
+  const request = { spec: { deadlineMs: 0, ignoreSystemJobs: false }, markEligible: false, meta: {} };
+  const { index } = await availability.setDrain(ID, request);
+  await availability.setDrain(ID, { ...request, meta: { message: 'first' } }, index);
+  await expect(availability.setDrain(ID, request, index)).rejects.toMatchObject({ code: 'CAS_CONFLICT' });
+});

@@ -4,6 +4,7 @@ import type { Clock, Random } from '@steppe/runtime';
 import { isReady } from '@steppe/scheduler/internal';
 import type { Indexed, StateReader, StateStore } from '@steppe/state';
 import { NODES } from '@steppe/state/internal';
+import { requireIndex } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import { transactWithEvaluations } from '../scheduling/region-writes.js';
 import { returnsEligible, withoutReturn } from './departed-nodes.js';
@@ -23,6 +24,8 @@ export interface DrainRequest {
   /** Makes the node eligible again when its drain ends. */
   readonly markEligible: boolean;
   readonly meta: Readonly<Record<string, string>>;
+  /** Whether a drain that is under way keeps its deadline. Otherwise, the deadline counts from this request. */
+  readonly keepsDeadline?: boolean;
 }
 
 export interface NodeAvailabilityDeps {
@@ -66,12 +69,16 @@ export class NodeAvailability {
     );
   }
 
-  /** Starts, changes or cancels a drain. @throws NODE_NOT_FOUND, and what a transaction throws */
-  setDrain(nodeId: string, { spec, ...request }: DrainRequest): Promise<NodeChange> {
+  /** Starts, changes or cancels a drain. @throws NODE_NOT_FOUND, CAS_CONFLICT, and what a transaction throws */
+  setDrain(nodeId: string, { spec, keepsDeadline, ...request }: DrainRequest, cas?: number): Promise<NodeChange> {
     const nowMs = this.#deps.clock.now();
-    return changeAvailability(this.#deps, nodeId, (node) =>
-      spec === undefined ? ended(node, 'canceled', { ...request, nowMs }) : draining(node, spec, { ...request, nowMs }),
-    );
+    return changeAvailability(this.#deps, nodeId, (node) => {
+      requireIndex('node', node, cas);
+      if (spec === undefined) return ended(node, 'canceled', { ...request, nowMs });
+      const change = draining(node, spec, { ...request, nowMs });
+      if (keepsDeadline !== true || node.drain === undefined) return change;
+      return { ...change, node: { ...change.node, drain: { ...node.drain, ignoreSystemJobs: spec.ignoreSystemJobs } } };
+    });
   }
 
   /** Completes the drain of an empty node, which stays ineligible. @param confirm - runs in the transaction; default: true */

@@ -33,6 +33,8 @@ const RELEASE = fields({
    * another way.
    */
   builder: v.exactOptional(v.string()),
+  /** Whether its stored values differ from those of the release before it. Absent means no, or not recorded. */
+  changesValues: v.exactOptional(v.boolean()),
 });
 export interface StoredRelease extends Infer<typeof RELEASE> {}
 

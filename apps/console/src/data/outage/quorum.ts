@@ -1,4 +1,5 @@
 import type { AgentMember } from '@steppe/api';
+import { expectedOf } from '@steppe/operations/conditions/internal';
 
 /** A server that stores the state, as the Raft configuration lists it. */
 export interface Peer {
@@ -42,6 +43,6 @@ export function quorumOf(members: readonly AgentMember[], peers?: readonly Peer[
     alive: names.length - failed.length,
     needed: isByMajority ? Math.floor(names.length / 2) + 1 : 1,
     failed: failed.toSorted(),
-    expected: Math.max(0, ...members.map(({ Tags }) => Number(Tags?.['expect']) || 0)),
+    expected: expectedOf(members),
   };
 }

@@ -15,6 +15,9 @@ export const ACCESS_KINDS = Object.keys(TABS) as readonly AccessKind[];
 
 export const kindOfTab = (tab: string): AccessKind | undefined => ACCESS_KINDS.find((kind) => TABS[kind] === tab);
 
+/** The query parameters that select a form of the page. */
+export const FORM_KEYS: readonly string[] = ['tab', 'new', ...ACCESS_KINDS];
+
 /** The address of the list of a kind. */
 export const accessListLink = (kind: AccessKind): string => `/access?tab=${TABS[kind]}`;
 

@@ -8,6 +8,7 @@ import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
+import { Edited } from '../../parts/editor/edited.js';
 import { Shown } from '../../parts/shown.js';
 import { accessLink, accessListLink, newAccessLink } from './access-link.js';
 import { MethodForm } from './method-form.js';
@@ -57,7 +58,9 @@ export function AuthMethods({ isManager }: { readonly isManager: boolean }) {
       {isManager && added === 'method' ? (
         <MethodForm {...form} />
       ) : isEditing ? (
-        <Shown live={chosen}>{(method) => <MethodForm key={method.Name} latest={method} {...form} />}</Shown>
+        <Edited key={edited} live={chosen}>
+          {(opened) => <MethodForm {...opened} {...form} />}
+        </Edited>
       ) : null}
       <Card title="Auth methods">
         <Shown live={methods}>

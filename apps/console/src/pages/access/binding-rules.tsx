@@ -10,6 +10,7 @@ import { Callout } from '../../parts/callout.js';
 import { Card } from '../../parts/card.js';
 import { Choice } from '../../parts/choice.js';
 import { DataTable } from '../../parts/data-table.js';
+import { Edited } from '../../parts/editor/edited.js';
 import { Empty } from '../../parts/empty.js';
 import { Label } from '../../parts/label.js';
 import { Paging } from '../../parts/paging.js';
@@ -132,7 +133,9 @@ function AllRules() {
       {added === 'rule' ? (
         <Shown live={methods}>{() => (names.length === 0 ? <NoMethod /> : <RuleForm {...form} />)}</Shown>
       ) : edited === undefined ? null : (
-        <Shown live={chosen}>{(rule) => <RuleForm key={rule.ID} latest={rule} {...form} />}</Shown>
+        <Edited key={edited} live={chosen}>
+          {(opened) => <RuleForm {...opened} {...form} />}
+        </Edited>
       )}
       <Card
         title="Binding rules"

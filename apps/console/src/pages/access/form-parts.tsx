@@ -1,6 +1,15 @@
-import type { ComponentChildren } from 'preact';
+import type { ComponentChildren, ComponentProps } from 'preact';
 import { useId, useLayoutEffect, useRef } from 'preact/hooks';
+import { Action, type Outcome } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
+import { ConflictPart } from '../../parts/editor/conflict-part.js';
+import type { Editor } from '../../parts/editor/use-editor.js';
+
+/** Where a token is valid. */
+export const SCOPES = [
+  ['local', 'local: this region'],
+  ['global', 'global: all regions'],
+] as const;
 
 interface FieldProps {
   readonly label: string;
@@ -73,14 +82,62 @@ export const Flag = ({ label, isOn, onChange }: FlagProps) => (
   </label>
 );
 
-/** A form above a list. It takes the focus, because the link that opens it may be far below. */
-export function FormCard({ title, children }: { readonly title: string; readonly children: ComponentChildren }) {
+interface FormCardProps {
+  readonly title: string;
+  readonly editor: Pick<Editor<unknown>, 'conflict' | 'discard' | 'save'>;
+  /** The text of the button that saves the form. */
+  readonly action: string;
+  readonly isComplete: boolean;
+  /** What the user must confirm before the form is saved. */
+  readonly consequence?: string | undefined;
+  readonly write: () => Promise<Outcome>;
+  readonly close: () => void;
+  readonly showValue?: ComponentProps<typeof ConflictPart>['showValue'];
+  readonly children: ComponentChildren;
+}
+
+/** A form above a list, with its buttons. It takes the focus, because the link that opens it may be far below. */
+export function FormCard({
+  title,
+  editor,
+  action,
+  isComplete,
+  consequence,
+  write,
+  close,
+  showValue,
+  children,
+}: FormCardProps) {
   const form = useRef<HTMLFormElement>(null);
   useLayoutEffect(() => form.current?.querySelector<HTMLElement>('input, textarea')?.focus(), []);
+  const save = async (): Promise<Outcome> => {
+    const outcome = await editor.save(write);
+    close();
+    return outcome;
+  };
+  const cancel = (): void => {
+    editor.discard();
+    close();
+  };
   return (
     <Card title={title}>
       <form ref={form} class="stacked access-form" onSubmit={(event) => event.preventDefault()}>
         {children}
+        <div class="actions">
+          <Action
+            kind="primary"
+            run={save}
+            consequence={consequence}
+            isDisabled={!isComplete || editor.conflict !== undefined}
+          >
+            {action}
+          </Action>
+          <button type="button" onClick={cancel}>
+            Cancel
+          </button>
+        </div>
+        {/* The conflict comes last, so that it moves no button under the pointer. */}
+        <ConflictPart of={editor.conflict} {...(showValue && { showValue })} />
       </form>
     </Card>
   );

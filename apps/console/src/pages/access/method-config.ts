@@ -1,6 +1,6 @@
 import { namesIn } from './names-in.js';
 
-type Config = Readonly<Record<string, unknown>>;
+export type Config = Readonly<Record<string, unknown>>;
 
 /** How a value of the `Config` of an auth method is written in a field. */
 interface Notation {
@@ -93,7 +93,7 @@ export const CONFIG_FIELDS: Readonly<Record<'OIDC' | 'JWT', readonly (readonly C
 };
 
 /** The user's edits. Untouched values are sent back exactly as they were read. */
-export interface ConfigEdits {
+interface ConfigEdits {
   readonly texts: Readonly<Record<string, string>>;
   /** The settings without a field, as JSON. */
   readonly others?: string;

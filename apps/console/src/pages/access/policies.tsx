@@ -1,55 +1,43 @@
 import type { ACLPolicy, ACLPolicyListStub } from '@steppe/api';
+import { ifUnchanged } from '@steppe/api/internal';
 import { ScrollText } from 'lucide-preact';
-import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
+import { Edited, type Opened } from '../../parts/editor/edited.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
 import { Shown } from '../../parts/shown.js';
-import { accessLink } from './access-link.js';
+import { accessLink, FORM_KEYS } from './access-link.js';
 import { Field, FormCard } from './form-parts.js';
 import { NameLink } from './name-links.js';
 
 const EXAMPLE = 'namespace "default" {\n  policy = "read"\n}';
 
-/** @param from - absent for a new policy */
-function PolicyForm({ from, close }: { readonly from?: ACLPolicy; readonly close: () => void }) {
-  const [name, setName] = useState(from?.Name ?? '');
-  const [description, setDescription] = useState(from?.Description ?? '');
-  const [rules, setRules] = useState(from?.Rules ?? EXAMPLE);
-  const save = async (): Promise<string> => {
-    const others = from === undefined ? await client.get('/v1/acl/policies', { prefix: name }) : [];
-    if (others.some(({ Name }) => Name === name)) throw new Error(`There is already a policy "${name}".`);
+function PolicyForm({ from, isDeleted, close }: Opened<ACLPolicy> & { readonly close: () => void }) {
+  const isNew = from === undefined;
+  const stored = { name: from?.Name ?? '', description: from?.Description ?? '', rules: from?.Rules ?? EXAMPLE };
+  const editor = useEditor({ kind: 'policy', stored, isNew, isDeleted, isRecreatable: true, queryKeys: FORM_KEYS });
+  const { name, description, rules } = editor.values;
+  const write = async (): Promise<string> => {
     const policy = { Name: name, Description: description, Rules: rules, JobACL: from?.JobACL ?? null };
-    await client.put('/v1/acl/policy/{name}', { name }, policy);
-    close();
+    await client.put('/v1/acl/policy/{name}', { name, ...ifUnchanged(isDeleted ? undefined : from) }, policy);
     return 'Policy saved.';
   };
   return (
-    <FormCard title={from === undefined ? 'New policy' : `Edit policy "${from.Name}"`}>
+    <FormCard
+      title={isNew ? 'New policy' : `Edit policy "${name}"`}
+      action={isNew ? 'Create policy' : 'Save policy'}
+      isComplete={name !== ''}
+      {...{ editor, write, close }}
+    >
       <div class="access-fields">
-        {from === undefined ? <Field label="Name" value={name} onInput={setName} /> : null}
-        <Field label="Description" value={description} onInput={setDescription} />
+        {isNew ? <Field label="Name" value={name} onInput={editor.set('name')} /> : null}
+        <Field label="Description" value={description} onInput={editor.set('description')} />
       </div>
-      <label>
-        Rules
-        <textarea
-          rows={10}
-          spellcheck={false}
-          value={rules}
-          onInput={({ currentTarget }) => setRules(currentTarget.value)}
-        />
-      </label>
-      <div class="actions">
-        <Action kind="primary" run={save} isDisabled={name === ''}>
-          {from === undefined ? 'Create policy' : 'Save policy'}
-        </Action>
-        <button type="button" onClick={close}>
-          Cancel
-        </button>
-      </div>
+      <Field label="Rules" rows={10} value={rules} onInput={editor.set('rules')} />
     </FormCard>
   );
 }
@@ -90,17 +78,17 @@ export function Policies({ isManager }: { readonly isManager: boolean }) {
     <>
       {isManager && added === 'policy' ? (
         <PolicyForm close={close} />
-      ) : edited === undefined ? null : (
+      ) : edited === undefined ? null : isManager ? (
+        <Edited key={edited} live={chosen}>
+          {(opened) => <PolicyForm {...opened} close={close} />}
+        </Edited>
+      ) : (
         <Shown live={chosen}>
-          {(policy) =>
-            isManager ? (
-              <PolicyForm key={policy.Name} from={policy} close={close} />
-            ) : (
-              <Card title={`Rules of "${policy.Name}"`} actions={<button onClick={close}>Close</button>}>
-                <pre tabIndex={0}>{policy.Rules}</pre>
-              </Card>
-            )
-          }
+          {(policy) => (
+            <Card title={`Rules of "${policy.Name}"`} actions={<button onClick={close}>Close</button>}>
+              <pre tabIndex={0}>{policy.Rules}</pre>
+            </Card>
+          )}
         </Shown>
       )}
       <Card title={isManager ? 'Policies' : 'Your policies'}>

@@ -1,46 +1,48 @@
 import type { ACLRole } from '@steppe/api';
+import { ifUnchanged } from '@steppe/api/internal';
 import { Users } from 'lucide-preact';
-import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
+import { Edited, type Opened } from '../../parts/editor/edited.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
 import { Shown } from '../../parts/shown.js';
-import { accessLink } from './access-link.js';
+import { accessLink, FORM_KEYS } from './access-link.js';
 import { Field, FormCard } from './form-parts.js';
 import { NameLink, PolicyLinks } from './name-links.js';
 import { namesIn } from './names-in.js';
 
 const policiesOf = (role: ACLRole | undefined): readonly string[] => (role?.Policies ?? []).map(({ Name }) => Name);
 
-/** @param from - absent for a new role */
-function RoleForm({ from, close }: { readonly from?: ACLRole; readonly close: () => void }) {
-  const [name, setName] = useState(from?.Name ?? '');
-  const [description, setDescription] = useState(from?.Description ?? '');
-  const [policies, setPolicies] = useState(policiesOf(from).join(', '));
-  const save = async (): Promise<string> => {
+function RoleForm({ from, isDeleted, close }: Opened<ACLRole> & { readonly close: () => void }) {
+  const isNew = from === undefined;
+  const stored = {
+    name: from?.Name ?? '',
+    description: from?.Description ?? '',
+    policies: policiesOf(from).join(', '),
+  };
+  const editor = useEditor({ kind: 'role', stored, isNew, isDeleted, queryKeys: FORM_KEYS });
+  const { name, description, policies } = editor.values;
+  const write = async (): Promise<string> => {
     const role = { Name: name, Description: description, Policies: namesIn(policies).map((Name) => ({ Name })) };
-    if (from === undefined) await client.put('/v1/acl/role', {}, role);
-    else await client.put('/v1/acl/role/{id}', { id: from.ID }, { ...role, ID: from.ID });
-    close();
+    if (isNew) await client.put('/v1/acl/role', {}, role);
+    else await client.put('/v1/acl/role/{id}', { id: from.ID, ...ifUnchanged(from) }, { ...role, ID: from.ID });
     return 'Role saved.';
   };
   return (
-    <FormCard title={from === undefined ? 'New role' : `Edit role "${from.Name}"`}>
+    <FormCard
+      title={isNew ? 'New role' : `Edit role "${from.Name}"`}
+      action={isNew ? 'Create role' : 'Save role'}
+      isComplete={name !== '' && namesIn(policies).length > 0}
+      {...{ editor, write, close }}
+    >
       <div class="access-fields">
-        <Field label="Name" value={name} onInput={setName} />
-        <Field label="Description" value={description} onInput={setDescription} />
-        <Field label="Policies" hint="Separated by commas" value={policies} onInput={setPolicies} />
-      </div>
-      <div class="actions">
-        <Action kind="primary" run={save} isDisabled={name === '' || namesIn(policies).length === 0}>
-          {from === undefined ? 'Create role' : 'Save role'}
-        </Action>
-        <button type="button" onClick={close}>
-          Cancel
-        </button>
+        <Field label="Name" value={name} onInput={editor.set('name')} />
+        <Field label="Description" value={description} onInput={editor.set('description')} />
+        <Field label="Policies" hint="Separated by commas" value={policies} onInput={editor.set('policies')} />
       </div>
     </FormCard>
   );
@@ -67,14 +69,16 @@ const DELETE: Column<ACLRole> = {
 export function Roles({ isManager }: { readonly isManager: boolean }) {
   const [{ role: edited, new: added }, change] = useQuery();
   const roles = useLive('/v1/acl/roles');
-  const chosen = roles.value?.find(({ ID }) => ID === edited);
+  const chosen = useLive(isManager && edited !== undefined ? '/v1/acl/role/{id}' : undefined, { id: edited ?? '' });
   const close = (): void => change({ role: '', new: '' });
   return (
     <>
       {!isManager ? null : added === 'role' ? (
         <RoleForm close={close} />
-      ) : chosen === undefined ? null : (
-        <RoleForm key={chosen.ID} from={chosen} close={close} />
+      ) : edited === undefined ? null : (
+        <Edited key={edited} live={chosen}>
+          {(opened) => <RoleForm {...opened} close={close} />}
+        </Edited>
       )}
       <Card title={isManager ? 'Roles' : 'Your roles'}>
         <Shown live={roles}>

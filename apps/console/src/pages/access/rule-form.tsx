@@ -1,8 +1,10 @@
 import type { ACLBindingRule } from '@steppe/api';
-import { useState } from 'preact/hooks';
+import { ifUnchanged } from '@steppe/api/internal';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
-import { Action } from '../../parts/action.js';
+import type { Opened } from '../../parts/editor/edited.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
+import { FORM_KEYS } from './access-link.js';
 import { Field, FormCard, Select } from './form-parts.js';
 
 const BIND_TYPES = [
@@ -11,11 +13,7 @@ const BIND_TYPES = [
   ['management', 'a management token'],
 ] as const;
 
-type BindType = (typeof BIND_TYPES)[number][0];
-
-interface RuleFormProps {
-  /** Absent for a new rule. */
-  readonly latest?: ACLBindingRule;
+interface RuleFormProps extends Opened<ACLBindingRule> {
   /** The auth methods to choose from, the preferred one first. */
   readonly methods: readonly string[];
   readonly close: () => void;
@@ -34,74 +32,68 @@ function useClaimHint(name: string): string {
 }
 
 /** Creates or changes a binding rule. */
-export function RuleForm({ latest, methods, close, onWarnings }: RuleFormProps) {
-  const [from] = useState(latest);
-  const [method, setMethod] = useState(from?.AuthMethod ?? methods[0] ?? '');
-  const [description, setDescription] = useState(from?.Description ?? '');
-  const [selector, setSelector] = useState(from?.Selector ?? '');
-  const [type, setType] = useState<BindType>(BIND_TYPES.find(([each]) => each === from?.BindType)?.[0] ?? 'policy');
-  const [name, setName] = useState(from?.BindName ?? '');
+export function RuleForm({ from, isDeleted, methods, close, onWarnings }: RuleFormProps) {
+  const isNew = from === undefined;
+  const stored = {
+    method: from?.AuthMethod ?? methods[0] ?? '',
+    description: from?.Description ?? '',
+    selector: from?.Selector ?? '',
+    type: from?.BindType ?? 'policy',
+    name: from?.BindName ?? '',
+  };
+  const editor = useEditor({ kind: 'binding rule', stored, isNew, isDeleted, queryKeys: FORM_KEYS });
+  const { method, description, selector, type, name } = editor.values;
   const claims = useClaimHint(method);
   const isManagement = type === 'management';
-  const save = async (): Promise<string> => {
-    if (from?.ModifyIndex !== latest?.ModifyIndex)
-      throw new Error('Somebody has changed this rule meanwhile. Cancel, and open it again.');
+  const write = async (): Promise<string> => {
     const BindName = isManagement ? '' : name.trim();
     const rule = { AuthMethod: method, Description: description, Selector: selector.trim(), BindType: type, BindName };
     const { Warnings = [] } = await (from === undefined
       ? client.put('/v1/acl/binding-rule', {}, rule)
-      : client.put('/v1/acl/binding-rule/{id}', { id: from.ID }, { ...rule, ID: from.ID }));
+      : client.put('/v1/acl/binding-rule/{id}', { id: from.ID, ...ifUnchanged(from) }, { ...rule, ID: from.ID }));
     onWarnings(Warnings);
-    close();
     return 'Binding rule saved.';
   };
   const everybody = `Without a selector, everybody who can log in with "${method}" gets`;
   const isForAll = selector.trim() === '';
   return (
-    <FormCard title={from === undefined ? 'New binding rule' : `Edit binding rule of "${method}"`}>
+    <FormCard
+      title={isNew ? 'New binding rule' : `Edit binding rule of "${method}"`}
+      action={isNew ? 'Create binding rule' : 'Save binding rule'}
+      isComplete={isManagement || name.trim() !== ''}
+      consequence={isForAll && isManagement ? `${everybody} full access.` : undefined}
+      {...{ editor, write, close }}
+    >
       <div class="access-fields">
         {from === undefined ? (
           <Select
             label="Auth method"
             options={methods.map((each) => [each, each])}
             value={method}
-            onChange={setMethod}
+            onChange={editor.set('method')}
           />
         ) : null}
-        <Field label="Description" value={description} onInput={setDescription} />
+        <Field label="Description" value={description} onInput={editor.set('description')} />
       </div>
       <Field
         label="Selector"
         placeholder='"admins" in list.groups'
         hint={claims}
         value={selector}
-        onInput={setSelector}
+        onInput={editor.set('selector')}
       />
       <div class="access-fields">
-        <Select label="Grants" options={BIND_TYPES} value={type} onChange={setType} />
+        <Select label="Grants" options={BIND_TYPES} value={type} onChange={editor.set('type')} />
         {isManagement ? null : (
           <Field
             label={`Name of the ${type}`}
             hint="May use claims, such as team-${value.team}"
             value={name}
-            onInput={setName}
+            onInput={editor.set('name')}
           />
         )}
       </div>
       {isForAll ? <p class="note">{`${everybody} ${isManagement ? 'full access' : `this ${type}`}.`}</p> : null}
-      <div class="actions">
-        <Action
-          kind="primary"
-          run={save}
-          isDisabled={!isManagement && name.trim() === ''}
-          consequence={isForAll && isManagement ? `${everybody} full access.` : undefined}
-        >
-          {from === undefined ? 'Create binding rule' : 'Save binding rule'}
-        </Action>
-        <button type="button" onClick={close}>
-          Cancel
-        </button>
-      </div>
     </FormCard>
   );
 }

@@ -1,47 +1,67 @@
 import type { ACLToken, ACLTokenListStub } from '@steppe/api';
-import { useState } from 'preact/hooks';
+import { ifUnchanged } from '@steppe/api/internal';
 import { client } from '../../data/client.js';
-import { Action } from '../../parts/action.js';
+import type { Outcome } from '../../parts/action.js';
+import type { Opened } from '../../parts/editor/edited.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
 import { Facts } from '../../parts/facts.js';
-import { Field, FormCard } from './form-parts.js';
+import { FORM_KEYS } from './access-link.js';
+import { Field, FormCard, SCOPES, Select } from './form-parts.js';
 import { namesIn } from './names-in.js';
+import { ttlIn } from './ttl-in.js';
 
-interface TokenFormProps {
-  /** Absent for a new token. */
-  readonly from?: ACLTokenListStub | undefined;
+interface TokenFormProps extends Opened<ACLTokenListStub> {
   readonly close: () => void;
   readonly onCreated: (token: ACLToken) => void;
 }
 
+const TYPES = [
+  ['client', 'client'],
+  ['management', 'management'],
+] as const;
+
+const valuesOf = (token: ACLTokenListStub | undefined) => ({
+  name: token?.Name ?? '',
+  type: token?.Type ?? 'client',
+  scope: token?.Global ? ('global' as const) : ('local' as const),
+  ttl: '',
+  policies: (token?.Policies ?? []).join(', '),
+  roles: (token?.Roles ?? []).map(({ Name }) => Name).join(', '),
+});
+
 /** Creates or changes a token. */
-export function TokenForm({ from, close, onCreated }: TokenFormProps) {
-  const [name, setName] = useState(from?.Name ?? '');
-  const [type, setType] = useState(from?.Type ?? 'client');
-  const [isGlobal, setGlobal] = useState(from?.Global ?? false);
-  const [ttl, setTtl] = useState('');
-  const [policies, setPolicies] = useState((from?.Policies ?? []).join(', '));
-  const [roles, setRoles] = useState((from?.Roles ?? []).map(({ Name }) => Name).join(', '));
+export function TokenForm({ from, isDeleted, close, onCreated }: TokenFormProps) {
+  const isNew = from === undefined;
+  const editor = useEditor({ kind: 'token', stored: valuesOf(from), isNew, isDeleted, queryKeys: FORM_KEYS });
+  const { name, type, scope, ttl, policies, roles } = editor.values;
   const isClient = type === 'client';
-  const save = async (): Promise<string | undefined> => {
+  const write = async (): Promise<Outcome> => {
     const Policies = isClient ? namesIn(policies) : [];
     const known = new Set((await client.get('/v1/acl/policies')).map(({ Name }) => Name));
-    const unknown = Policies.find((each) => !known.has(each));
-    // Agents accept it, and the token would silently allow less.
-    if (unknown !== undefined) throw new Error(`There is no policy "${unknown}".`);
+    const warnings = Policies.filter((each) => !known.has(each))
+      .map((each) => `There is no policy "${each}". It grants nothing until it exists.`)
+      .join('\n');
     const Roles = isClient ? namesIn(roles).map((Name) => ({ Name })) : [];
-    const token = { Name: name, Type: type, Global: isGlobal, Policies, Roles };
-    if (from === undefined) {
-      const expiry = ttl.trim() === '' ? {} : { ExpirationTTL: ttl.trim() };
+    const token = { Name: name, Type: type, Global: scope === 'global', Policies, Roles };
+    if (isNew) {
+      const expiry = ttl.trim() === '' ? {} : { ExpirationTTL: ttlIn(ttl) };
       onCreated(await client.put('/v1/acl/token', {}, { ...token, ...expiry }));
-    } else {
-      const { AccessorID } = from;
-      await client.put('/v1/acl/token/{accessor}', { accessor: AccessorID }, { ...token, AccessorID });
+      return warnings === '' ? undefined : { text: 'Token created.', warnings };
     }
-    close();
-    return from === undefined ? undefined : 'Token saved.';
+    const { AccessorID } = from;
+    // An update must repeat the TTL, which the list of tokens lacks.
+    const { ExpirationTTL, ExpirationTime } = await client.get('/v1/acl/token/{accessor}', { accessor: AccessorID });
+    const changed = { ...token, AccessorID, ExpirationTTL, ExpirationTime };
+    await client.put('/v1/acl/token/{accessor}', { accessor: AccessorID, ...ifUnchanged(from) }, changed);
+    return { text: 'Token saved.', warnings };
   };
   return (
-    <FormCard title={from === undefined ? 'New token' : `Edit token "${from.Name || from.AccessorID}"`}>
+    <FormCard
+      title={isNew ? 'New token' : `Edit token "${from.Name || from.AccessorID}"`}
+      action={isNew ? 'Create token' : 'Save token'}
+      isComplete={!isClient || namesIn(`${policies},${roles}`).length > 0}
+      {...{ editor, write, close }}
+    >
       {from === undefined ? null : (
         <Facts
           isInline
@@ -52,51 +72,34 @@ export function TokenForm({ from, close, onCreated }: TokenFormProps) {
         />
       )}
       <div class="access-fields">
-        <Field label="Name" value={name} onInput={setName} />
+        <Field label="Name" value={name} onInput={editor.set('name')} />
         {from === undefined ? (
           <>
-            <label>
-              Type
-              <select value={type} onChange={({ currentTarget }) => setType(currentTarget.value as ACLToken['Type'])}>
-                <option>client</option>
-                <option>management</option>
-              </select>
-            </label>
-            <label>
-              Scope
-              <select
-                value={String(isGlobal)}
-                onChange={({ currentTarget }) => setGlobal(currentTarget.value === 'true')}
-              >
-                <option value="false">local: this region</option>
-                <option value="true">global: all regions</option>
-              </select>
-            </label>
-            <Field label="TTL" placeholder="No expiry" hint="A duration, such as 8h" value={ttl} onInput={setTtl} />
+            <Select label="Type" options={TYPES} value={type} onChange={editor.set('type')} />
+            <Select label="Scope" options={SCOPES} value={scope} onChange={editor.set('scope')} />
+            <Field
+              label="TTL"
+              placeholder="No expiry"
+              hint="A duration, such as 8h"
+              value={ttl}
+              onInput={editor.set('ttl')}
+            />
           </>
         ) : null}
       </div>
       {isClient ? (
         <div class="access-fields">
-          <Field label="Policies" hint="Separated by commas" value={policies} onInput={setPolicies} />
+          <Field label="Policies" hint="Separated by commas" value={policies} onInput={editor.set('policies')} />
           <Field
             label="Roles"
             hint="A client token needs at least one policy or role"
             value={roles}
-            onInput={setRoles}
+            onInput={editor.set('roles')}
           />
         </div>
       ) : (
         <p class="note">A management token has full access.</p>
       )}
-      <div class="actions">
-        <Action kind="primary" run={save} isDisabled={isClient && namesIn(`${policies},${roles}`).length === 0}>
-          {from === undefined ? 'Create token' : 'Save token'}
-        </Action>
-        <button type="button" onClick={close}>
-          Cancel
-        </button>
-      </div>
     </FormCard>
   );
 }

@@ -3,6 +3,8 @@ import { KeyRound } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { contains } from '../../data/filter.js';
+import { useLeaveGuard } from '../../data/leave-guard.js';
+import type { Live } from '../../data/live-query.js';
 import { useOwnToken } from '../../data/use-identity.js';
 import { useLive } from '../../data/use-live.js';
 import { useQuery } from '../../data/use-query.js';
@@ -11,6 +13,7 @@ import { Callout } from '../../parts/callout.js';
 import { Card } from '../../parts/card.js';
 import { CopyButton } from '../../parts/copy-button.js';
 import { DataTable } from '../../parts/data-table.js';
+import { Edited } from '../../parts/editor/edited.js';
 import { Empty } from '../../parts/empty.js';
 import { Facts } from '../../parts/facts.js';
 import { Label } from '../../parts/label.js';
@@ -63,10 +66,20 @@ export function Tokens() {
   );
 }
 
+/** The form reads its token from the list, because each read of a single token reveals its secret. */
+function onlyToken({ value, ...live }: Live<readonly ACLTokenListStub[]>): Live<ACLTokenListStub> {
+  if (value?.length === 0)
+    return { value: undefined, status: 404, problem: 'There is no token with this accessor ID.' };
+  return { ...live, value: value?.[0] };
+}
+
 /** @param own - accessor ID of the user's token */
 function AllTokens({ own }: { readonly own: string }) {
   const [{ token: edited, new: added, text = '', from = '' }, change] = useQuery();
-  const [created, setCreated] = useState<ACLToken>();
+  const [created, setCreated] = useState<readonly ACLToken[]>([]);
+  useLeaveGuard(
+    created.length === 0 ? undefined : 'The console does not show the secret ID of a new token again. Leave anyway?',
+  );
   const tokens = useLive('/v1/acl/tokens', {
     per_page: PAGE_SIZE,
     ...(text === '' ? {} : { filter: contains('Name', text) }),
@@ -83,31 +96,30 @@ function AllTokens({ own }: { readonly own: string }) {
       return Name === undefined ? [] : [{ ID, Name }];
     }),
   });
-  const form = { close: () => change({ token: '', new: '' }), onCreated: setCreated };
+  const form = {
+    close: () => change({ token: '', new: '' }),
+    onCreated: (token: ACLToken) => setCreated([...created, token]),
+  };
   return (
     <>
-      {created === undefined ? null : (
-        <Callout tone="success" isAlert title={`Token "${nameOf(created)}" created`}>
+      {created.map((token) => (
+        <Callout key={token.AccessorID} tone="success" isAlert title={`Token "${nameOf(token)}" created`}>
           <p>Copy its secret ID now. The console does not show it again.</p>
           <div class="actions new-secret">
-            <code>{created.SecretID}</code>
-            <CopyButton text={created.SecretID} what="the secret ID" />
-            <button onClick={() => setCreated(undefined)}>Done</button>
+            <code>{token.SecretID}</code>
+            <CopyButton text={token.SecretID} what="the secret ID" />
+            <button onClick={() => setCreated(created.filter((each) => each !== token))}>Done</button>
           </div>
         </Callout>
-      )}
+      ))}
       {added === 'token' ? (
         <TokenForm {...form} />
       ) : edited === undefined ? null : (
-        <Shown live={chosen}>
-          {([found]) =>
-            found === undefined ? (
-              <Callout tone="neutral" title="There is no token with this accessor ID." />
-            ) : (
-              <Shown live={roles}>{() => <TokenForm key={found.AccessorID} from={withRoles(found)} {...form} />}</Shown>
-            )
-          }
-        </Shown>
+        <Edited key={edited} live={onlyToken(chosen)}>
+          {(opened) => (
+            <Shown live={roles}>{() => <TokenForm {...opened} from={withRoles(opened.from)} {...form} />}</Shown>
+          )}
+        </Edited>
       )}
       <Card
         title="Tokens"

@@ -63,7 +63,7 @@ export function ProfileView({ title, measure, format, latest: { profile, comment
                   ]),
             ]}
           />
-          <FlameGraph profile={profile} measure={measure} {...(before && { before: before.profile })} />
+          <FlameGraph profile={profile} measure={measure} format={format} {...(before && { before: before.profile })} />
         </>
       )}
     </>

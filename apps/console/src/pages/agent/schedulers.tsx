@@ -1,45 +1,65 @@
-import { useState } from 'preact/hooks';
+import type { ReplyAt } from '@steppe/api';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { Action } from '../../parts/action.js';
+import { ConflictPart } from '../../parts/editor/conflict-part.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
 import { Shown } from '../../parts/shown.js';
 import type { Target } from './target.js';
 
-/** A server's scheduler workers. @param props - `cpus`: how many its machine has; it runs no more workers than that */
-export function Schedulers({ target, cpus }: { readonly target: Target; readonly cpus: number | undefined }) {
-  const live = useLive('/v1/agent/schedulers/config', target);
-  const [count, setCount] = useState<number>();
+const PATH = '/v1/agent/schedulers/config';
+
+interface SchedulersProps {
+  readonly target: Target;
+  /** The number of CPUs of its machine. It runs no more workers than that. */
+  readonly cpus: number | undefined;
+}
+
+/** A server's scheduler workers. */
+export function Schedulers(props: SchedulersProps) {
+  return <Shown live={useLive(PATH, props.target)}>{(config) => <WorkersForm {...props} config={config} />}</Shown>;
+}
+
+function WorkersForm({ target, cpus, config }: SchedulersProps & { readonly config: ReplyAt<'get', typeof PATH> }) {
+  const editor = useEditor({
+    kind: 'setting',
+    stored: { workers: `${config.num_schedulers}` },
+    queryKeys: ['tab', 'of'],
+  });
+  const { workers } = editor.values;
+  const isValid = /^\d+$/.test(workers) && Number(workers) <= (cpus ?? Infinity);
+  const change = async (): Promise<string> => {
+    const body = { num_schedulers: Number(workers), enabled_schedulers: config.enabled_schedulers };
+    const { num_schedulers: now } = await editor.save(() => client.put(PATH, target, body));
+    return now === 1 ? '1 worker is running.' : `${now} workers are running.`;
+  };
   return (
-    <Shown live={live}>
-      {({ num_schedulers, enabled_schedulers }) => (
-        <form class="filters" onSubmit={(event) => event.preventDefault()}>
-          <label>
-            Workers{' '}
-            <input
-              type="number"
-              min={0}
-              {...(cpus === undefined ? {} : { max: cpus })}
-              value={count ?? num_schedulers}
-              onInput={({ currentTarget }) => setCount(currentTarget.valueAsNumber)}
-            />
-          </label>
-          <Action
-            needs="PUT /v1/agent/schedulers/config"
-            isDisabled={count === undefined || !(count >= 0 && count <= (cpus ?? count))}
-            run={async () => {
-              const body = { num_schedulers: count ?? num_schedulers, enabled_schedulers };
-              const { num_schedulers: now } = await client.put('/v1/agent/schedulers/config', target, body);
-              return now === 1 ? '1 worker is running.' : `${now} workers are running.`;
-            }}
-          >
-            Change
-          </Action>
-          <span class="quiet">
-            {cpus === undefined ? '' : `At most ${cpus}, one for each CPU. `}They process evaluations of the types{' '}
-            {enabled_schedulers.join(', ')}.
-          </span>
-        </form>
-      )}
-    </Shown>
+    <>
+      <form class="filters" onSubmit={(event) => event.preventDefault()}>
+        <label>
+          Workers{' '}
+          <input
+            type="number"
+            min={0}
+            {...(cpus === undefined ? {} : { max: cpus })}
+            value={workers}
+            onInput={({ currentTarget }) => editor.change({ workers: currentTarget.value })}
+          />
+        </label>
+        <Action
+          needs={`PUT ${PATH}`}
+          isDisabled={!editor.isChanged || !isValid || editor.conflict !== undefined}
+          run={change}
+        >
+          Change
+        </Action>
+        <span class="quiet">
+          {cpus === undefined ? '' : `At most ${cpus}, one for each CPU. `}They process evaluations of the types{' '}
+          {config.enabled_schedulers.join(', ')}. A change lasts until the agent restarts. To keep it, set{' '}
+          <code>server.num_schedulers</code>.
+        </span>
+      </form>
+      <ConflictPart of={editor.conflict} />
+    </>
   );
 }

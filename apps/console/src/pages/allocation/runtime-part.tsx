@@ -1,25 +1,34 @@
 import type { Allocation } from '@steppe/api';
 import { Flame } from 'lucide-preact';
+import type { ComponentProps } from 'preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { readText } from '../../data/read-text.js';
-import { formatBytes } from '../../data/units.js';
+import { counted, formatBytes } from '../../data/units.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
 import { Facts } from '../../parts/facts.js';
 import { FlameGraph } from '../../parts/flame-graph.js';
-import { framesOf, type Frame } from '../../parts/frames.js';
+import { framesOf } from '../../parts/frames.js';
 import { usePolled } from '../../parts/usage/use-polled.js';
 import { groupOf } from './group-of.js';
 
 const PROFILE_SECONDS = 5;
 const PAUSE_MS = 5_000;
+/** A CPU profile has nanoseconds, and a task is sampled every 10 ms. */
+const NS_PER_SAMPLE = 1e7;
 const KINDS = [
-  { kind: 'cpu', label: 'Profile CPU', measure: 'the time' },
+  {
+    kind: 'cpu',
+    label: 'Profile CPU',
+    measure: 'the time',
+    format: (ns: number) => counted(Math.round(ns / NS_PER_SAMPLE), 'sample'),
+  },
   {
     kind: 'heap',
     label: 'Profile heap',
     measure: `the memory that was allocated in ${PROFILE_SECONDS} seconds and kept`,
+    format: formatBytes,
   },
 ] as const;
 
@@ -40,17 +49,17 @@ export function RuntimeParts({ of }: { readonly of: Allocation }) {
 
 /** The heap and event loop delay of a task, and its profiles. */
 function RuntimePart({ of: { ID: id, Namespace }, task }: { readonly of: Allocation; readonly task: string }) {
-  const [shown, setShown] = useState<{ readonly profile: Frame; readonly measure: string }>();
+  const [shown, setShown] = useState<ComponentProps<typeof FlameGraph>>();
   const { value, error } = usePolled(
     'stats',
     (signal) => client.get('/v1/client/allocation/{id}/stats', { id, task }, { signal }),
     PAUSE_MS,
   );
   const stats = error === undefined ? value?.Tasks[task]?.RuntimeStats : undefined;
-  const actions = KINDS.map(({ kind, label, measure }) => {
+  const actions = KINDS.map(({ kind, label, measure, format }) => {
     const capture = async (): Promise<undefined> => {
       const query = { id, task, kind, seconds: PROFILE_SECONDS, format: 'collapsed' };
-      setShown({ profile: framesOf(await readText('/v1/client/allocation/{id}/profile', query)), measure });
+      setShown({ profile: framesOf(await readText('/v1/client/allocation/{id}/profile', query)), measure, format });
       return undefined;
     };
     return (

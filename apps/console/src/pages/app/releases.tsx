@@ -1,13 +1,26 @@
 import type { App, AppRelease } from '@steppe/api';
+import { describeRelease } from '@steppe/api/internal';
+import type { ComponentChildren } from 'preact';
+import { useLive } from '../../data/use-live.js';
 import { Card } from '../../parts/card.js';
 import { DataTable, type Column } from '../../parts/data-table.js';
 import { Label, toneOf } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
+import { Revert } from '../job/revert.js';
 
-const changeOf = ({ Kind, Origin, Automatic }: AppRelease): string =>
-  Kind === 'revert' ? `${Automatic ? 'automatic ' : ''}revert to v${Origin}` : Kind;
-
-export function Releases({ app: { Releases: releases, Serving, Stopped } }: { readonly app: App }) {
+export function Releases({
+  app: { Name: id, Namespace: namespace, Releases: releases, Serving, Stopped },
+}: {
+  readonly app: App;
+}) {
+  const versions =
+    useLive(releases.length > 1 ? '/v1/job/{id}/versions' : undefined, { id, namespace }).value?.Versions ?? [];
+  const showRevert = (release: AppRelease): ComponentChildren => {
+    if (release === releases[0]) return null;
+    if (!release.Revertible) return <span class="quiet">no longer kept</span>;
+    const [job, target] = [versions[0], versions.find(({ Version }) => Version === release.Version)];
+    return job && target && <Revert job={job} target={target} />;
+  };
   const columns: readonly Column<AppRelease>[] = [
     { name: 'Release', show: ({ Version }) => `v${Version}` },
     {
@@ -20,11 +33,11 @@ export function Releases({ app: { Releases: releases, Serving, Stopped } }: { re
         </>
       ),
     },
-    { name: 'Change', show: changeOf },
+    { name: 'Change', show: (release) => describeRelease(release, releases, 'v') },
     { name: 'Created', show: ({ Time }) => <Moment at={msOf(Time)} /> },
     { name: 'Author', show: ({ Author }) => Author || '–' },
     { name: 'Commit', show: ({ Commit }) => (Commit ? <code title={Commit}>{Commit.slice(0, 8)}</code> : '–') },
-    { name: 'Revertible', isMinor: true, show: ({ Revertible }) => (Revertible ? 'yes' : 'no') },
+    { name: 'Actions', show: showRevert },
   ];
   return (
     <Card title="Releases">

@@ -5,7 +5,7 @@ import { useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { formatBytes } from '../../data/units.js';
 import { useLive } from '../../data/use-live.js';
-import { Action } from '../../parts/action.js';
+import { Action, type Outcome } from '../../parts/action.js';
 import { Field } from '../access/form-parts.js';
 import { useMayReadPlugins } from './csi-access.js';
 import { CSI_VOLUMES_LINK } from './csi-address.js';
@@ -81,15 +81,12 @@ function Snapshot({ of: { ID, Namespace, PluginID } }: Props) {
 
 function Expand({ of: volume }: Props) {
   const [size, setSize] = useState('');
-  const run = async (): Promise<string> => {
+  const run = async (): Promise<Outcome> => {
     const key = { id: volume.ID, namespace: volume.Namespace };
     const { Volumes, Warnings } = await client.put('/v1/volume/csi/{id}', key, {
       Volumes: [expansionOf(volume, size)],
     });
-    const outcome = `The capacity is now ${formatBytes(Volumes?.[0]?.Capacity ?? 0)}.`;
-    // A toast is green, and disappears.
-    if (Warnings) throw new Error(`${outcome} ${Warnings}`);
-    return outcome;
+    return { text: `The capacity is now ${formatBytes(Volumes?.[0]?.Capacity ?? 0)}.`, warnings: Warnings };
   };
   return (
     <Action

@@ -1,6 +1,6 @@
 import type { JobSubmission } from '@steppe/api';
 import { useEffect, useState } from 'preact/hooks';
-import { fetchSubmission, variablesOf } from '../../data/job-source.js';
+import { fetchSubmission, findScaledGroups, variablesOf, type ScaledGroup } from '../../data/job-source.js';
 import type { Live } from '../../data/live-query.js';
 import { failureOf } from '../../data/problem-of.js';
 import { Card } from '../../parts/card.js';
@@ -20,6 +20,7 @@ function Source({ text, name }: { readonly text: string; readonly name: string }
 /** The current version of a job: the file that was submitted, or what the servers have stored. */
 export function Definition({ view: { of, job } }: { readonly view: JobView }) {
   const [read, setRead] = useState<Live<JobSubmission>>();
+  const [scaled, setScaled] = useState<readonly ScaledGroup[]>([]);
   const [wantsJson, setWantsJson] = useState(false);
   useEffect(() => {
     let isLatest = true;
@@ -32,6 +33,15 @@ export function Definition({ view: { of, job } }: { readonly view: JobView }) {
       isLatest = false;
     };
   }, [job.Version]);
+  useEffect(() => {
+    let isLatest = true;
+    setScaled([]);
+    void findScaledGroups(job, read?.value).then(
+      (found) => isLatest && setScaled(found),
+      () => undefined,
+    );
+    return () => void (isLatest = false);
+  }, [read]);
   if (read === undefined) return <Loading />;
   const file = read.value?.Source ? read.value : undefined;
   const shown = wantsJson ? undefined : file;
@@ -60,6 +70,11 @@ export function Definition({ view: { of, job } }: { readonly view: JobView }) {
             {read.problem ?? 'The servers have no job file for this version.'} Showing the job as JSON.
           </p>
         ) : null}
+        {(shown === undefined ? [] : scaled).map(({ name, written, current }) => (
+          <p key={name} class="note">
+            {`The group "${name}" has been scaled to ${current}. The file still has the count ${written}.`}
+          </p>
+        ))}
         <Source text={text} name={`Version ${job.Version}`} />
       </Card>
       {variables === '' ? null : (

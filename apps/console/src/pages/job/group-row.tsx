@@ -1,24 +1,21 @@
 import type { AllocationListStub, ScalingEvent, TaskGroup } from '@steppe/api';
-import { History, RotateCw, SquareTerminal } from 'lucide-preact';
+import { History, SquareTerminal } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
-import { client } from '../../data/client.js';
 import { actionsOf, type TaskAction } from '../../data/task-actions.js';
 import { counted, formatBytes, formatMhz } from '../../data/units.js';
 import { useLive } from '../../data/use-live.js';
-import { Action } from '../../parts/action.js';
-import { IfAllowed } from '../../parts/if-allowed.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
 import { Squares } from '../../parts/squares.js';
-import { pathOf, type JobKey } from './job-key.js';
+import type { JobKey } from './job-key.js';
+import { Restart } from './restart.js';
+import { Scale } from './scale.js';
+import type { JobView } from './use-job.js';
 
-interface GroupProps {
+interface GroupRowProps {
+  readonly view: JobView;
   readonly group: TaskGroup;
-  readonly of: JobKey;
-}
-
-interface GroupRowProps extends GroupProps {
   /** How many allocations run, in words. */
   readonly counts: string | undefined;
   readonly allocations: readonly AllocationListStub[];
@@ -50,46 +47,9 @@ function sizeOf({ Tasks }: TaskGroup): string {
   ].join(' · ');
 }
 
-function Scale({ group, of: key }: GroupProps) {
-  const [text, setText] = useState<string>();
-  const wanted = `${group.Count ?? 1}`;
-  const scale = async (): Promise<string> => {
-    const request = { Count: Number(text), Target: { Group: group.Name }, Message: 'web console' };
-    await client.put('/v1/job/{id}/scale', key, request);
-    setText(undefined);
-    return `Scaling "${group.Name}" to ${request.Count}.`;
-  };
-  return (
-    <IfAllowed needs={`PUT ${pathOf(key, '/scale')}`}>
-      <form class="actions" onSubmit={(event) => event.preventDefault()}>
-        <label>
-          Count{' '}
-          <input
-            type="number"
-            min={0}
-            value={text ?? wanted}
-            onInput={({ currentTarget }) => setText(currentTarget.value)}
-          />
-        </label>
-        <Action run={scale} isDisabled={!/^\d+$/.test(text ?? '') || text === wanted}>
-          Scale
-        </Action>
-      </form>
-    </IfAllowed>
-  );
-}
-
 /** A group of a job: its allocations, and how many there should be. */
-export function GroupRow({ group, of: key, counts, allocations, hasSquares }: GroupRowProps) {
+export function GroupRow({ view, group, counts, allocations, hasSquares }: GroupRowProps) {
   const [showsHistory, setShowsHistory] = useState(false);
-  const restart = async (): Promise<string> => {
-    // The page of a large job has only some of them.
-    const all = await client.get('/v1/job/{id}/allocations', key);
-    const running = all.filter((each) => each.TaskGroup === group.Name && isRunning(each));
-    for (const { ID } of running)
-      await client.put('/v1/client/allocation/{id}/restart', { id: ID }, { AllTasks: true });
-    return `Restarted ${counted(running.length, 'allocation')}.`;
-  };
   const example = allocations.find(isRunning);
   const actions = actionsOf(group);
   return (
@@ -103,16 +63,8 @@ export function GroupRow({ group, of: key, counts, allocations, hasSquares }: Gr
         <span>{counts}</span>
       </div>
       <div class="actions">
-        <Scale group={group} of={key} />
-        <Action
-          icon={RotateCw}
-          needs={`NsOpAnyOf ${key.namespace} alloc-lifecycle`}
-          isDisabled={hasSquares && example === undefined}
-          run={restart}
-          consequence={`The running tasks of "${group.Name}" will restart, one allocation at a time.`}
-        >
-          Restart
-        </Action>
+        <Scale view={view} group={group} />
+        <Restart view={view} group={group.Name} isDisabled={hasSquares && example === undefined} />
         <button
           aria-label="Scaling history"
           title="Scaling history"
@@ -135,7 +87,7 @@ export function GroupRow({ group, of: key, counts, allocations, hasSquares }: Gr
       )}
       {showsHistory ? (
         <div class="wide">
-          <ScalingEvents of={key} group={group.Name} />
+          <ScalingEvents of={view.of} group={group.Name} />
         </div>
       ) : null}
     </li>

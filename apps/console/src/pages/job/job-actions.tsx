@@ -1,9 +1,11 @@
+import { isAppService, marksOf, readPurgeWarning } from '@steppe/api/internal';
 import { CircleStop, Pencil, Play, Trash2 } from 'lucide-preact';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { fetchSubmission } from '../../data/job-source.js';
 import { useAllowed } from '../../data/use-allowed.js';
-import { Action } from '../../parts/action.js';
+import { useWatch } from '../../data/use-live.js';
+import { Action, type Outcome } from '../../parts/action.js';
 import { needsPromotion } from './deployment-progress.js';
 import { Dispatch } from './dispatch.js';
 import { pathOf } from './job-key.js';
@@ -52,7 +54,7 @@ function primaryAction(view: JobView) {
 }
 
 function Start({ view: { of, job } }: { readonly view: JobView }) {
-  const start = async (): Promise<string> => {
+  const start = async (): Promise<Outcome> => {
     const request = {
       Job: { ...job, Stop: false },
       Submission: (await fetchSubmission(of, job.Version)) ?? null,
@@ -60,8 +62,8 @@ function Start({ view: { of, job } }: { readonly view: JobView }) {
       EnforceIndex: true,
       JobModifyIndex: job.JobModifyIndex,
     };
-    await client.put('/v1/jobs', { namespace: of.namespace }, request);
-    return 'Started the job.';
+    const { Warnings } = await client.put('/v1/jobs', { namespace: of.namespace }, request);
+    return { text: 'Started the job.', warnings: Warnings };
   };
   return (
     <Action kind="primary" icon={Play} run={start} needs={`NsOpAnyOf ${of.namespace} submit-job register-job`}>
@@ -77,7 +79,7 @@ function Stop({ view: { of, job } }: { readonly view: JobView }) {
   };
   const stopped = isLauncher(job)
     ? `"${job.Name}" will launch no more child jobs. Running ones will continue.`
-    : `All allocations of "${job.Name}" will stop.`;
+    : `All allocations of "${job.Name}" will stop${isAppService(marksOf(job)) ? ', and the app will launch no cron tasks' : ''}.`;
   return (
     <Action
       kind="destructive"
@@ -93,6 +95,11 @@ function Stop({ view: { of, job } }: { readonly view: JobView }) {
 
 function Purge({ view: { of, job } }: { readonly view: JobView }) {
   const [, go] = useLocation();
+  const isApp = isAppService(marksOf(job));
+  const leftovers = useWatch(
+    'leftovers',
+    isApp ? async () => ({ value: (await readPurgeWarning(client, of)) ?? '' }) : undefined,
+  );
   const purge = async (): Promise<string> => {
     await client.delete('/v1/job/{id}', { ...of, purge: true });
     go('/jobs');
@@ -103,8 +110,9 @@ function Purge({ view: { of, job } }: { readonly view: JobView }) {
       kind="destructive"
       icon={Trash2}
       needs={`DELETE ${pathOf(of)}&purge=true`}
+      isDisabled={isApp && leftovers.value === undefined}
       run={purge}
-      consequence={`"${job.Name}" will be permanently deleted, with its versions, allocations and evaluations.`}
+      consequence={`"${job.Name}" will be permanently deleted, with its versions, allocations and evaluations. ${leftovers.value ?? ''}`.trimEnd()}
     >
       Purge
     </Action>

@@ -8,7 +8,8 @@ import { isOnEveryNode } from './job-kind.js';
 import type { JobView } from './use-job.js';
 
 /** The task groups of a job, with their current allocations. */
-export function TaskGroups({ view: { of, job, allocations, isLarge } }: { readonly view: JobView }) {
+export function TaskGroups({ view }: { readonly view: JobView }) {
+  const { of, job, allocations, isLarge } = view;
   const summary = useLive(isLarge ? '/v1/job/{id}/summary' : undefined, of);
   return (
     <Card title="Task groups">
@@ -27,7 +28,7 @@ export function TaskGroups({ view: { of, job, allocations, isLarge } }: { readon
                   // Some of the squares would pass for all.
                   <GroupRow
                     key={group.Name}
-                    of={of}
+                    view={view}
                     group={group}
                     counts={text}
                     allocations={own}

@@ -1,6 +1,5 @@
 import type { Job, JobVersionTag } from '@steppe/api';
-import { revertedValues } from '@steppe/api/internal';
-import { Tag, Undo2 } from 'lucide-preact';
+import { Tag } from 'lucide-preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
@@ -13,7 +12,8 @@ import { Label } from '../../parts/label.js';
 import { Moment, msOf } from '../../parts/moment.js';
 import { Shown } from '../../parts/shown.js';
 import { Bounded } from './bounded.js';
-import { pathOf, type JobKey } from './job-key.js';
+import type { JobKey } from './job-key.js';
+import { Revert } from './revert.js';
 import type { JobView } from './use-job.js';
 
 interface Props {
@@ -21,8 +21,6 @@ interface Props {
   readonly version: number;
   readonly tag: JobVersionTag | null;
 }
-
-const envsOf = ({ TaskGroups }: Job) => (TaskGroups ?? []).flatMap(({ Tasks }) => Tasks ?? []).map(({ Env }) => Env);
 
 function VersionHead({ view: { of, job, deployments }, version }: { readonly view: JobView; readonly version: Job }) {
   const { Version, SubmitTime, Stable, VersionTag: tag } = version;
@@ -32,30 +30,6 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
   const hasFailed = (all.value ?? deployments.value)?.some(
     ({ JobVersion, Status }) => JobVersion === Version && Status === 'failed',
   );
-  const values = revertedValues(envsOf(job), envsOf(version)).join(', ');
-  // The state holds the names that the user has confirmed, so the checkbox resets if other values would be reverted.
-  const [chosen, choose] = useState('');
-  const RevertValues = values !== '' && chosen === values;
-  const choice = (
-    <label>
-      <input
-        type="checkbox"
-        checked={RevertValues}
-        onChange={({ currentTarget }) => choose(currentTarget.checked ? values : '')}
-      />{' '}
-      Also undo the changes to the stored {values}. The revert is refused without this, because an old value may have
-      been revoked.
-    </label>
-  );
-  const revert = async (): Promise<string> => {
-    choose('');
-    await client.put('/v1/job/{id}/revert', of, {
-      JobID: of.id,
-      JobVersion: Version,
-      ...(RevertValues && { RevertValues, EnforcePriorVersion: job.Version }),
-    });
-    return `Reverted to version ${Version}.`;
-  };
   return (
     <div class="version-head">
       <h3>Version {Version}</h3>
@@ -72,17 +46,7 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
       </span>
       <div class="actions">
         <VersionTag of={of} version={Version} tag={tag} />
-        {Version === job.Version ? null : (
-          <Action
-            icon={Undo2}
-            needs={`PUT ${pathOf(of, '/revert')}`}
-            consequence={`The job will revert to version ${Version}, which creates a new version.`}
-            fields={values === '' ? undefined : choice}
-            run={revert}
-          >
-            Revert
-          </Action>
-        )}
+        {Version === job.Version ? null : <Revert job={job} target={version} />}
       </div>
     </div>
   );
@@ -90,10 +54,17 @@ function VersionHead({ view: { of, job, deployments }, version }: { readonly vie
 
 /** The versions of a job with what each has changed, or how each differs from one of them. */
 export function Versions({ view }: { readonly view: JobView }) {
-  const [{ compare = '' }, change] = useQuery();
-  const other = compare === '' ? {} : { diff_version: Number(compare) };
-  const versions = useLive('/v1/job/{id}/versions', { ...view.of, diffs: true, ...other });
-  const known = versions.value?.Versions ?? [];
+  const [{ compare: wanted = '' }, change] = useQuery();
+  const history = useLive('/v1/job/{id}/versions', { ...view.of, diffs: true });
+  const known = history.value?.Versions ?? [];
+  // Each new version can displace the oldest one, and the servers refuse a comparison with a version that is gone.
+  const compare = known.some(({ Version }) => `${Version}` === wanted) ? wanted : '';
+  const compared = useLive(compare === '' ? undefined : '/v1/job/{id}/versions', {
+    ...view.of,
+    diffs: true,
+    diff_version: Number(compare),
+  });
+  const versions = compare === '' ? history : compared;
   const choice = (
     <label>
       Compare each with{' '}
@@ -112,6 +83,9 @@ export function Versions({ view }: { readonly view: JobView }) {
   );
   return (
     <Card title="Versions" actions={known.length < 3 && compare === '' ? undefined : choice}>
+      {wanted !== compare && known.length > 0 ? (
+        <p class="note">Version {wanted} is no longer kept, so each version is compared with the previous one.</p>
+      ) : null}
       <Shown live={versions}>
         {({ Versions: all, Diffs }) => (
           <ul class="rows versions">

@@ -1,4 +1,4 @@
-import type { JobFile } from '../../data/job-source.js';
+import type { JobBase, JobFile } from '../../data/job-source.js';
 import { DRAFT_PREFIX } from '../../data/session.js';
 import { EXAMPLE } from './example.js';
 
@@ -7,6 +7,7 @@ const KEYS = {
   source: `${DRAFT_PREFIX}file`,
   variables: `${DRAFT_PREFIX}variables`,
   namespace: `${DRAFT_PREFIX}namespace`,
+  base: `${DRAFT_PREFIX}base`,
 } as const;
 /** The text that the console has put into the editor. */
 const UNCHANGED = `${DRAFT_PREFIX}unchanged`;
@@ -19,7 +20,13 @@ export const readDraft = (): JobFile => ({
   source: sessionStorage.getItem(KEYS.source) || EXAMPLE,
   variables: sessionStorage.getItem(KEYS.variables) ?? '',
   namespace: sessionStorage.getItem(KEYS.namespace) ?? 'default',
+  base: baseIn(new URLSearchParams(sessionStorage.getItem(KEYS.base) ?? '')),
 });
+
+function baseIn(stored: URLSearchParams): JobBase | undefined {
+  const { id, namespace = '', version } = Object.fromEntries(stored);
+  return id === undefined ? undefined : { id, namespace, version: Number(version) };
+}
 
 /** @returns whether the browser had room for it */
 function store(key: string, text: string): boolean {
@@ -34,9 +41,10 @@ function store(key: string, text: string): boolean {
 }
 
 /** @returns whether the browser had room for it */
-export const keepDraft = ({ source, variables, namespace }: JobFile): boolean =>
+export const keepDraft = ({ source, variables, namespace, base }: JobFile): boolean =>
   [
     store(KEYS.namespace, namespace),
+    store(KEYS.base, base === undefined ? '' : new URLSearchParams({ ...base, version: `${base.version}` }).toString()),
     store(KEYS.variables, variables),
     store(KEYS.source, isDraft(source) ? source : ''),
   ].every(Boolean);

@@ -1,18 +1,20 @@
 import { ListChecks } from 'lucide-preact';
 import { useEffect, useRef } from 'preact/hooks';
 import { Link } from 'wouter-preact';
-import type { JobFile } from '../../data/job-source.js';
+import type { JobBase, JobFile } from '../../data/job-source.js';
 import { shortened } from '../../data/message-text.js';
 import { counted } from '../../data/units.js';
 import { Callout } from '../../parts/callout.js';
 import { Card } from '../../parts/card.js';
+import { ConflictPart } from '../../parts/editor/conflict-part.js';
 import { Empty } from '../../parts/empty.js';
 import { JobDifference } from '../../parts/job-difference.js';
 import { Loading } from '../../parts/loading.js';
 import { Moment } from '../../parts/moment.js';
 import { PlacementProblems } from '../../parts/placement-problem.js';
 import { decisionsOf, totalOf } from '../evaluations/decisions.js';
-import type { Planned, Planning } from './use-plan.js';
+import type { Planned } from './plan-job-file.js';
+import type { Planning } from './use-plan.js';
 
 const MAX_TEXT = 2_000;
 const MAX_PREEMPTED = 10;
@@ -72,11 +74,50 @@ function Outcome({ of: planned }: { readonly of: Planned }) {
   );
 }
 
+function ScaledCounts({
+  of: { file, scaled, keepsCounts },
+  plan,
+}: {
+  readonly of: Planned;
+  readonly plan: Planning['plan'];
+}) {
+  if (scaled.length === 0) return null;
+  return (
+    <Callout tone={keepsCounts ? 'info' : 'warning'} title="The job has been scaled since its file was submitted">
+      {scaled.map(({ name, written, current }) => (
+        <p key={name}>{`The group "${name}" has the count ${current}, and the file has ${written}.`}</p>
+      ))}
+      <label>
+        <input type="checkbox" checked={keepsCounts} onChange={() => plan(file, !keepsCounts)} /> Keep the current
+        counts
+      </label>
+    </Callout>
+  );
+}
+
+interface PlanPartProps {
+  readonly file: JobFile;
+  readonly planning: Planning;
+  /** Makes the user's text count as an edit of a newer version. */
+  readonly rebase: (base: JobBase) => void;
+  /** Replaces the user's text with that of a job. */
+  readonly reopen: (base: JobBase) => void;
+}
+
 /** What a job file would change, with the buttons that plan and submit it. */
-export function PlanPart({ file, planning }: { readonly file: JobFile; readonly planning: Planning }) {
+export function PlanPart({ file, planning, rebase, reopen }: PlanPartProps) {
   const { planned, isBusy, plan, submit } = planning;
   const isCurrent = planned?.file === file;
   const failure = planning.failure?.file === file ? planning.failure : undefined;
+  const newer = isCurrent ? planned.newer : undefined;
+  const conflict = newer && {
+    kind: 'job',
+    isDeleted: false,
+    differences: [],
+    keepYours: () => rebase(newer),
+    takeTheirs: () => reopen(newer),
+    merge: undefined,
+  };
   const canPlan = !isBusy && file.source.trim() !== '';
   const start = useRef<() => void>();
   start.current = () => (canPlan ? plan(file) : undefined);
@@ -107,7 +148,7 @@ export function PlanPart({ file, planning }: { readonly file: JobFile; readonly 
           {/* Always there, so that it never appears under a pointer that has just pressed Plan. */}
           <button
             class={isCurrent ? 'primary' : undefined}
-            disabled={isBusy || !isCurrent}
+            disabled={isBusy || !isCurrent || conflict !== undefined}
             onClick={() => isCurrent && submit(planned)}
           >
             Submit
@@ -124,6 +165,8 @@ export function PlanPart({ file, planning }: { readonly file: JobFile; readonly 
         {planned === undefined || isCurrent ? null : (
           <p class="note">This plan is out of date. Plan again to submit your changes.</p>
         )}
+        <ConflictPart of={conflict} />
+        {isCurrent ? <ScaledCounts of={planned} plan={plan} /> : null}
         {planned !== undefined ? (
           <Outcome of={planned} />
         ) : isBusy ? (

@@ -1,6 +1,7 @@
 import { LayoutTemplate } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { Link } from 'wouter-preact';
+import type { JobFile } from '../../data/job-source.js';
 import { shortened } from '../../data/message-text.js';
 import { Action } from '../../parts/action.js';
 import { Card } from '../../parts/card.js';
@@ -75,16 +76,22 @@ export function ChooseTemplate({ source, use }: ChooseProps) {
 }
 
 /** Keeps a job file as a template. */
-export function SaveTemplate({ source }: { readonly source: string }) {
+export function SaveTemplate({ file }: { readonly file: JobFile }) {
+  const { source } = file;
   const templates = useJobTemplates();
   const [name, setName] = useState('');
   const [description, setDescription] = useState('');
-  const [namespace, setNamespace] = useState('default');
+  const [namespace, setNamespace] = useState(file.namespace);
   const key = { Path: `${TEMPLATES_DIRECTORY}${name}`, Namespace: namespace };
   const existing = templates.value?.find(({ variable }) => variableLink(variable) === variableLink(key));
   const problem = name === '' ? undefined : pathProblem(key.Path);
   const save = async (): Promise<string> => {
-    const items = { template: source, description };
+    // The form does not show what the template already has, so an empty description keeps the stored one.
+    const items = {
+      ...existing?.variable.Items,
+      template: source,
+      description: description || (existing?.description ?? ''),
+    };
     const conflict = await writeVariable(key, items, existing?.variable.ModifyIndex ?? 0);
     if (conflict !== undefined) throw new Error('This template has just been modified. Review it first.');
     return `Saved the template "${name}".`;

@@ -1,35 +1,22 @@
-import { UnexpectedResponse, type JobInput, type JobPlanResponse } from '@steppe/api';
+import { UnexpectedResponse } from '@steppe/api';
 import { useState } from 'preact/hooks';
 import { useLocation } from 'wouter-preact';
 import { client } from '../../data/client.js';
 import { jobLink } from '../../data/job-link.js';
-import { parseJob, type JobFile } from '../../data/job-source.js';
+import type { JobFile } from '../../data/job-source.js';
 import { problemOf } from '../../data/problem-of.js';
 import { keepDraft } from './draft.js';
+import { planJobFile, type Planned } from './plan-job-file.js';
 import { failed, passed, type JobCheck } from './use-job-check.js';
-
-/** A plan that the user can submit. */
-export interface Planned {
-  readonly job: JobInput & { readonly Namespace: string };
-  readonly file: JobFile;
-  readonly format: string;
-  readonly plan: JobPlanResponse;
-}
 
 export interface Planning {
   readonly planned: Planned | undefined;
   /** Why the last plan or submission failed, and for which file. */
   readonly failure: { readonly file: JobFile; readonly title: string; readonly text: string } | undefined;
   readonly isBusy: boolean;
-  readonly plan: (file: JobFile) => void;
+  /** Scaled groups keep their counts, unless `keepsCounts` is false. */
+  readonly plan: (file: JobFile, keepsCounts?: boolean) => void;
   readonly submit: (planned: Planned) => void;
-}
-
-async function planJobFile(file: JobFile): Promise<Planned> {
-  const { job, format } = await parseJob(file);
-  if (!job.ID) throw new Error('The job has no name.');
-  const asked = { id: job.ID, namespace: job.Namespace };
-  return { job, file, format, plan: await client.put('/v1/job/{id}/plan', asked, { Job: job, Diff: true }) };
 }
 
 async function register({ job, file, format, plan: { JobModifyIndex } }: Planned): Promise<void> {
@@ -45,8 +32,12 @@ async function register({ job, file, format, plan: { JobModifyIndex } }: Planned
 const isOutdated = (error: unknown): boolean =>
   error instanceof UnexpectedResponse && error.code === 'JOB_INDEX_ENFORCED';
 
-/** Plans and submits job files. @param report - gets what a plan has found in the file */
-export function usePlan(report: (check: JobCheck) => void): Planning {
+/**
+ * Plans and submits job files.
+ * @param report - gets what a plan has found in the file
+ * @param onSubmitted - runs before the job's page opens
+ */
+export function usePlan(report: (check: JobCheck) => void, onSubmitted: () => void): Planning {
   const [planned, setPlanned] = useState<Planned>();
   const [failure, setFailure] = useState<Planning['failure']>();
   const [isBusy, setBusy] = useState(false);
@@ -58,11 +49,11 @@ export function usePlan(report: (check: JobCheck) => void): Planning {
       .catch(fail)
       .finally(() => setBusy(false));
   };
-  const plan = (file: JobFile): void =>
+  const plan = (file: JobFile, keepsCounts = true): void =>
     attempt(
       async () => {
         setPlanned(undefined);
-        setPlanned(await planJobFile(file));
+        setPlanned(await planJobFile(file, keepsCounts));
         report(passed(file));
       },
       (error) => {
@@ -78,7 +69,8 @@ export function usePlan(report: (check: JobCheck) => void): Planning {
       async () => {
         await register(submitted);
         // The servers have it now.
-        keepDraft({ ...submitted.file, source: '', variables: '' });
+        keepDraft({ ...submitted.file, source: '', variables: '', base: undefined });
+        onSubmitted();
         go(jobLink({ ID: submitted.job.ID ?? '', Namespace: submitted.job.Namespace }));
       },
       (error) => {

@@ -4,6 +4,8 @@ import { useEffect, useRef, useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
 import { counted } from '../../data/units.js';
 import { Action } from '../../parts/action.js';
+import { ConflictPart } from '../../parts/editor/conflict-part.js';
+import { useEditor } from '../../parts/editor/use-editor.js';
 import { Clipped } from './clipped.js';
 import { drainMessage } from './node-status.js';
 
@@ -12,7 +14,12 @@ const MINUTE_NS = 60e9;
 const MAX_MINUTES = 525_600;
 
 /** The kinds of drain deadlines. */
-const DEADLINES = { timed: 'After a time', none: 'No deadline', force: 'Immediately (force)' } as const;
+const DEADLINES = {
+  kept: 'Keep the current one',
+  timed: 'After a time',
+  none: 'No deadline',
+  force: 'Immediately (force)',
+} as const;
 type DeadlineKind = keyof typeof DEADLINES;
 
 interface DrainDialogProps {
@@ -21,13 +28,23 @@ interface DrainDialogProps {
   readonly onClose: () => void;
 }
 
+function deadlineKindOf({ DrainStrategy: drain }: Node): DeadlineKind {
+  if (drain === null) return 'timed';
+  return drain.Deadline < 0 ? 'force' : drain.Deadline === 0 ? 'none' : 'kept';
+}
+
+const valuesOf = (node: Node) => ({
+  deadline: deadlineKindOf(node),
+  minutes: '60',
+  includesSystemJobs: node.DrainStrategy?.IgnoreSystemJobs !== true,
+  message: node.Drain ? drainMessage(node) : '',
+});
+
 /** An open dialog that starts a drain, or changes the current one. */
 export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
   const dialog = useRef<HTMLDialogElement>(null);
-  const [kind, setKind] = useState<DeadlineKind>('timed');
-  const [minutes, setMinutes] = useState('60');
-  const [withSystemJobs, setWithSystemJobs] = useState(node.DrainStrategy?.IgnoreSystemJobs !== true);
-  const [message, setMessage] = useState(node.Drain ? drainMessage(node) : '');
+  const editor = useEditor({ kind: 'drain', stored: valuesOf(node) });
+  const { deadline: kind, minutes, includesSystemJobs, message } = editor.values;
   useEffect(() => dialog.current?.showModal(), []);
   const [warnings, setWarnings] = useState<readonly string[]>([]);
   const isForced = kind === 'force';
@@ -42,19 +59,27 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
   const count = Number(minutes);
   const isValid = kind !== 'timed' || (count > 0 && count <= MAX_MINUTES);
   const drain = async (): Promise<string> => {
-    const Deadline = { timed: Math.round(count * MINUTE_NS), none: 0, force: -1 }[kind];
-    const DrainSpec = { Deadline, IgnoreSystemJobs: !withSystemJobs };
-    const Meta = message.trim() === '' ? {} : { message: message.trim() };
-    await client.put('/v1/node/{id}/drain', { id: node.ID }, { DrainSpec, Meta });
+    const kept = node.DrainStrategy?.Deadline ?? 0;
+    const Deadline = { kept, timed: Math.round(count * MINUTE_NS), none: 0, force: -1 }[kind];
+    const DrainSpec = { Deadline, IgnoreSystemJobs: !includesSystemJobs };
+    const { message: _, ...otherMeta } = (node.Drain ? node.LastDrain?.Meta : undefined) ?? {};
+    const Meta = message.trim() === '' ? otherMeta : { ...otherMeta, message: message.trim() };
+    const request = { DrainSpec, Meta, KeepDeadline: kind === 'kept' };
+    await editor.save(() => client.put('/v1/node/{id}/drain', { id: node.ID, cas: node.ModifyIndex }, request));
     dialog.current?.close();
     return node.Drain ? 'Drain updated.' : 'Drain started.';
   };
-  const which = `All allocations${withSystemJobs ? '' : ', except those of system jobs,'}`;
+  const which = `All allocations${includesSystemJobs ? '' : ', except those of system jobs,'}`;
+  const leave = `${which} will leave this node, and start again where there is room.`;
   const consequence = {
-    timed: `${which} will migrate to other nodes. Any that remain after ${counted(count, 'minute')} will be stopped.`,
-    none: `${which} will migrate to other nodes. Each follows the migrate block of its job.`,
+    kept: `${leave} Any that remain at the current deadline will be stopped.`,
+    timed: `${leave} Any that remain after ${counted(count, 'minute')} will be stopped.`,
+    none: `${leave} Each follows the migrate block of its job.`,
     force: `${which} will stop immediately, regardless of their migrate blocks.`,
   }[kind];
+  const kinds = Object.entries(DEADLINES).filter(
+    ([each]) => each !== 'kept' || [kind, deadlineKindOf(node)].includes(each),
+  );
   return (
     <dialog ref={dialog} class="drain-dialog" aria-label={title} onClose={onClose}>
       <h2>
@@ -64,8 +89,11 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
         <div class="drain-deadline">
           <label>
             Deadline
-            <select value={kind} onChange={({ currentTarget }) => setKind(currentTarget.value as DeadlineKind)}>
-              {Object.entries(DEADLINES).map(([value, text]) => (
+            <select
+              value={kind}
+              onChange={({ currentTarget }) => editor.set('deadline')(currentTarget.value as DeadlineKind)}
+            >
+              {kinds.map(([value, text]) => (
                 <option key={value} value={value}>
                   {text}
                 </option>
@@ -81,7 +109,7 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
                 max={MAX_MINUTES}
                 value={minutes}
                 aria-invalid={!isValid}
-                onInput={({ currentTarget }) => setMinutes(currentTarget.value)}
+                onInput={({ currentTarget }) => editor.set('minutes')(currentTarget.value)}
               />
             </label>
           ) : null}
@@ -92,15 +120,15 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
             value={message}
             maxLength={200}
             placeholder="Why the node is drained"
-            onInput={({ currentTarget }) => setMessage(currentTarget.value)}
+            onInput={({ currentTarget }) => editor.set('message')(currentTarget.value)}
           />
         </label>
       </div>
       <label>
         <input
           type="checkbox"
-          checked={withSystemJobs}
-          onChange={({ currentTarget }) => setWithSystemJobs(currentTarget.checked)}
+          checked={includesSystemJobs}
+          onChange={({ currentTarget }) => editor.set('includesSystemJobs')(currentTarget.checked)}
         />{' '}
         Include system jobs
       </label>
@@ -116,10 +144,15 @@ export function DrainDialog({ node, title, onClose }: DrainDialogProps) {
         <button type="button" onClick={() => dialog.current?.close()}>
           Cancel
         </button>
-        <Action run={drain} kind={isForced ? 'destructive' : 'primary'} isDisabled={!isValid}>
+        <Action
+          run={drain}
+          kind={isForced ? 'destructive' : 'primary'}
+          isDisabled={!isValid || editor.conflict !== undefined}
+        >
           {title}
         </Action>
       </div>
+      <ConflictPart of={editor.conflict} />
     </dialog>
   );
 }

@@ -1,6 +1,6 @@
 import type { AgentHealthResponse, AgentMember, OperatorHealthReply, ServerHealth } from '@steppe/api';
-import { serverConditions, type ServerCondition } from '@steppe/operations/conditions/internal';
-import { nameOfPeer } from '../../data/outage/quorum.js';
+import { serverConditions, shortageOf, type ServerCondition } from '@steppe/operations/conditions/internal';
+import { nameOfPeer, quorumOf } from '../../data/outage/quorum.js';
 import { timeOf, type Problem } from './problem.js';
 
 /** What is known about the servers. A token may allow only some of it. */
@@ -65,6 +65,10 @@ export function serverProblems(facts: ServerFacts): readonly Problem[] {
   const servers = serversOf(facts).flatMap(({ name, status, cause, sinceMs }) =>
     status === 'failed' || status === 'unhealthy' ? { ...problem(status, name, cause), sinceMs } : [],
   );
+  const peers = facts.autopilot?.Servers?.map((peer) => ({ ...peer, Node: peer.Name }));
+  const { total, expected } = quorumOf(facts.members ?? [], peers);
+  const shortage = shortageOf(total, expected);
+  const countProblems = shortage === undefined ? [] : [problem('warning', 'The region', shortage)];
   const clocks = facts.autopilot?.ClockWarnings ?? [];
   const clockProblems = clocks.map((text) => problem('warning', 'The region', text));
   const agentProblems = [facts.agent?.server, facts.agent?.client].flatMap((role) =>
@@ -73,5 +77,9 @@ export function serverProblems(facts: ServerFacts): readonly Problem[] {
       : { ...problem(role.ok ? 'warning' : 'unhealthy', 'This agent', role.message), href: '/agent' },
   );
   // Both roles of an agent report what they share, such as its certificate.
-  return [...new Map([...servers, ...clockProblems, ...agentProblems].map((each) => [each.key, each])).values()];
+  return [
+    ...new Map(
+      [...servers, ...countProblems, ...clockProblems, ...agentProblems].map((each) => [each.key, each]),
+    ).values(),
+  ];
 }

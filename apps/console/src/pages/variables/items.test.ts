@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { differences, itemsOf, jsonOf, newRow, rebased, rowsOf } from './items.js';
+import { itemsOf, jsonOf, newRow, rowsOf } from './items.js';
 
 const ITEMS = { user: 'ann', 'a key': 'two\nlines', constructor: '', __proto__x: '' };
 
@@ -18,16 +18,3 @@ test.each([
   [{ json: 'null' }, 'Items must be an object'],
   [{ json: 'a=1' }, 'Invalid JSON'],
 ])('refuses %j', (written, problem) => expect(() => itemsOf(written)).toThrow(problem));
-
-test('repeats the changes of a user in newer items', () => {
-  const before = { user: 'ann', password: 'old', port: '1' };
-  const mine = { user: 'ann', password: 'mine', host: 'oak' };
-  const theirs = { user: 'eve', password: 'theirs', port: '1', zone: 'eu' };
-  expect(rebased(differences(before, mine), theirs)).toEqual({
-    user: 'eve',
-    password: 'mine',
-    host: 'oak',
-    zone: 'eu',
-  });
-  expect(differences({}, { toString: 'a' })).toEqual([{ key: 'toString', before: undefined, after: 'a' }]);
-});

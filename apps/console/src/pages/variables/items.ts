@@ -1,3 +1,5 @@
+import type { Notation } from '../../parts/editor/use-editor.js';
+
 export type Items = Readonly<Record<string, string>>;
 
 /** An item that a user writes. */
@@ -50,26 +52,14 @@ function itemsIn(text: string): Items {
 
 export const jsonOf = (items: Items): string => JSON.stringify(items, undefined, 2);
 
-/** A key whose values differ; `undefined` where it is missing. */
-export interface Difference {
-  readonly key: string;
-  readonly before: string | undefined;
-  readonly after: string | undefined;
-}
-
-export function differences(before: Items, after: Items): readonly Difference[] {
-  const [old, current] = [before, after].map((items) => new Map(Object.entries(items)));
-  return [...new Set([...Object.keys(before), ...Object.keys(after)])]
-    .map((key) => ({ key, before: old?.get(key), after: current?.get(key) }))
-    .filter((each) => each.before !== each.after);
-}
-
-/** Reapplies a user's changes to a newer version of the items. */
-export function rebased(changes: readonly Difference[], items: Items): Items {
-  const result = new Map(Object.entries(items));
-  for (const { key, after } of changes) {
-    if (after === undefined) result.delete(key);
-    else result.set(key, after);
-  }
-  return Object.fromEntries(result);
-}
+/** Lets an editor compare what a user has written with the stored items. */
+export const ITEMS_NOTATION: Notation<Written> = {
+  entriesOf: (written) => {
+    try {
+      return itemsOf(written);
+    } catch {
+      return undefined;
+    }
+  },
+  valuesOf: (items) => ({ rows: rowsOf(items as Items) }),
+};

@@ -1,9 +1,11 @@
 import { Globe, Keyboard, KeyRound, LogIn, LogOut, Play, Plus } from 'lucide-preact';
 import { useLocation } from 'wouter-preact';
+import { mayLeave } from '../../data/leave-guard.js';
 import { changeRegion } from '../../data/region.js';
 import { setToken, token } from '../../data/session.js';
 import { hasAcl, useAllowed } from '../../data/use-allowed.js';
 import { useEntries } from '../../data/use-entries.js';
+import { useLinksInNamespace } from '../../data/use-namespace.js';
 import { shownRegion, useRegions } from '../../data/use-regions.js';
 import { BUILT_IN, sectionOf, type Section } from '../../navigation.js';
 import { ACCESS_KINDS, accessListLink, KIND_NAMES, newAccessLink } from '../../pages/access/access-link.js';
@@ -59,16 +61,23 @@ export function useCommands(): readonly Item[] {
   const mayCreateVolume = useAllowed('NsOpAnyOf * host-volume-create host-volume-register');
   const mayCreateCsiVolume = useMayCreateCsiVolumes();
   const mayManage = useAllowed(CHANGE_ACCESS);
+  const inNamespace = useLinksInNamespace();
   const isSignedIn = token() !== '';
   const kind = 'Actions';
   return [
     ...[...BUILT_IN, ...entries.map(sectionOf)].map(pageOf),
     ...only(hasAcl, ...ACCESS_TABS),
-    ...only(mayRun, { kind, title: 'Run a job', aliases: ['New job', 'Submit job'], icon: Play, href: '/jobs/run' }),
+    ...only(mayRun, {
+      kind,
+      title: 'Run a job',
+      aliases: ['New job', 'Submit job'],
+      icon: Play,
+      href: inNamespace('/jobs/run'),
+    }),
     // Permissions for variables depend on the path, which is not known yet.
-    creation('variable', '/variables/new'),
-    ...only(mayCreateVolume, creation('volume', '/storage/volumes/new')),
-    ...only(mayCreateCsiVolume, creation('CSI volume', '/storage/volumes/new-csi')),
+    creation('variable', inNamespace('/variables/new')),
+    ...only(mayCreateVolume, creation('volume', inNamespace('/storage/volumes/new'))),
+    ...only(mayCreateCsiVolume, creation('CSI volume', inNamespace('/storage/volumes/new-csi'))),
     ...only(mayManage, creation('namespace', '/namespaces?new=namespace')),
     ...only(hasAcl && mayManage, ...ACCESS_KINDS.map((what) => creation(KIND_NAMES[what], newAccessLink(what)))),
     ...regions.map(
@@ -100,7 +109,7 @@ export function useCommands(): readonly Item[] {
       title: 'Sign out',
       aliases: ['Log out'],
       icon: LogOut,
-      run: () => setToken(''),
+      run: () => void (mayLeave() && setToken('')),
     }),
   ];
 }

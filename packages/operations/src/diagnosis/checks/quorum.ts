@@ -6,8 +6,6 @@ import { hasCode } from '../facts/health-codes.js';
 export const explainsOutage = (result: CheckResult): boolean => hasCode(result, 'NO_QUORUM', 'UNJOINED', 'GATHERING');
 
 export const isAlive = ({ Status }: AgentMember): boolean => Status === 'alive';
-export const expectedOf = (servers: readonly AgentMember[]): number =>
-  Math.max(0, ...servers.map(({ Tags }) => Number(Tags?.['expect']) || 0));
 /** With an external etcd, the quorum is that cluster's, and one server is enough. */
 export const needQuorum = (servers: readonly AgentMember[]): boolean =>
   servers.some(({ Tags }) => Tags?.['etcd_port'] !== undefined || Tags?.['build']?.includes('steppe') !== true);

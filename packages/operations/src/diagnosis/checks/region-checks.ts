@@ -1,13 +1,14 @@
 import { shellWord } from '@steppe/command-line';
 import { isEvictionRefusal } from '@steppe/domain/internal';
 import { evictionRemedy } from '@steppe/setup/internal';
+import { expectedOf } from '../conditions/server-conditions.js';
 import { valueOf } from '../facts/fact.js';
 import { hasCode, saysEtcdHangs, type HealthCode } from '../facts/health-codes.js';
 import type { InstalledAgent } from '../facts/machine-facts.js';
 import type { RegionFacts } from '../facts/region-facts.js';
 import { agentAt, agentOf, REGION } from '../subject.js';
 import { withRemedies, type Check, type Diagnosis, type Facts, type Gap, type Outcome } from './check.js';
-import { expectedOf, isAlive, needQuorum } from './quorum.js';
+import { isAlive, needQuorum } from './quorum.js';
 
 const START_AGENT = 'Start the agent, or name another one with -address or NOMAD_ADDR.';
 const SEE_MACHINE = 'Follow the remedy of machine.agent, or name another agent with -address or NOMAD_ADDR.';

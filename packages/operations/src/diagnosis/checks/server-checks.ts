@@ -1,7 +1,7 @@
 import { shellWord } from '@steppe/command-line';
 import { formatSpan } from '@steppe/command-line/internal';
 import { parseGoDuration } from '@steppe/values';
-import { serverConditions } from '../conditions/server-conditions.js';
+import { expectedOf, serverConditions, shortageOf } from '../conditions/server-conditions.js';
 import type { AgentSettings, CheckResult } from '../facts/agent-facts.js';
 import { valueOf } from '../facts/fact.js';
 import { hasCode } from '../facts/health-codes.js';
@@ -22,7 +22,7 @@ import {
 } from './check.js';
 import { repeatsOutage } from './duplicate-results.js';
 import { agentFlag } from './health-findings.js';
-import { expectedOf, isAlive, needQuorum } from './quorum.js';
+import { isAlive, needQuorum } from './quorum.js';
 
 type Outcomes<Remedies> = readonly (Diagnosis<keyof Remedies & string> | Gap)[];
 
@@ -124,7 +124,8 @@ const countFindings = ({ region: { leader, servers, autopilot } }: Facts): Outco
     if (!isAdequate && running > count && needQuorum(all)) {
       return finding('no-vote', `It has ${running} running servers, but only ${count} with a vote`);
     }
-    if (count < expected) return finding('missing', `It has ${count} of the ${expected} servers of bootstrap_expect`);
+    const shortage = shortageOf(count, expected);
+    if (shortage !== undefined) return finding('missing', shortage);
     if (count === 1) {
       return finding(
         needQuorum(all) ? 'single' : 'single-without-etcd',

@@ -3,4 +3,4 @@
  * @packageDocumentation
  */
 export { nodeConditions, type NodeCondition } from './node-conditions.js';
-export { serverConditions, type ServerCondition } from './server-conditions.js';
+export { expectedOf, serverConditions, shortageOf, type ServerCondition } from './server-conditions.js';

@@ -35,3 +35,11 @@ function peerCondition(peer: ServerHealth): ServerCondition {
   if (SerfStatus === 'alive') return { kind: 'lagging', name, cause: 'It does not keep up with the leader', peer };
   return { kind: 'absent', name, cause: `It is not running${Address ? ` at ${Address}` : ''}`, peer };
 }
+
+/** The servers' `bootstrap_expect`, or 0 if they have none. */
+export const expectedOf = (servers: readonly AgentMember[]): number =>
+  Math.max(0, ...servers.map(({ Tags }) => Number(Tags?.['expect']) || 0));
+
+/** Describes a region that has fewer servers than it was set up with, as after a forced leave. */
+export const shortageOf = (count: number, expected: number): string | undefined =>
+  count < expected ? `It has ${count} of the ${expected} servers of bootstrap_expect` : undefined;

@@ -1,0 +1,15 @@
+import { expect, test } from '@jest/globals';
+import { differences, rebased } from './entries.js';
+
+test('repeats the changes of a user in newer values', () => {
+  const before = { user: 'ann', password: 'old', port: '1' };
+  const mine = { user: 'ann', password: 'mine', host: 'oak' };
+  const theirs = { user: 'eve', password: 'theirs', port: '1', zone: 'eu' };
+  expect(rebased(differences(before, mine), theirs)).toEqual({
+    user: 'eve',
+    password: 'mine',
+    host: 'oak',
+    zone: 'eu',
+  });
+  expect(differences({}, { toString: 'a' })).toEqual([{ key: 'toString', before: undefined, after: 'a' }]);
+});

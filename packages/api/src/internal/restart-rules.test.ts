@@ -1,0 +1,42 @@
+import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
+import { restartUntilHealthy } from './restart-rules.js';
+
+beforeEach(() => void jest.useFakeTimers({ now: 1_000_000 }));
+afterEach(() => void jest.useRealTimers());
+
+/** What an allocation reports some seconds after its restart. All times are seconds since that restart. */
+type Course = (seconds: number) => { readonly startedAt: number; readonly passedAt?: number };
+
+/** @returns the seconds after which the next allocation may restart, or the error */
+async function waitFor(course: Course): Promise<number | string> {
+  const zero = Date.now() / 1_000;
+  let isRestarted = false;
+  const Update = { MinHealthyTime: 2e9, HealthyDeadline: 30e9 };
+  const Job = { TaskGroups: [{ Name: 'app', Update, Services: [{ Checks: [{}] }] }] };
+  const get = (path: string): Promise<unknown> => {
+    const { startedAt, passedAt } = isRestarted ? course(Date.now() / 1_000 - zero) : { startedAt: -60, passedAt: -1 };
+    const check = {
+      Check: 'up',
+      Status: passedAt === undefined ? 'failure' : 'success',
+      Timestamp: zero + (passedAt ?? 0),
+    };
+    const main = { State: 'running', StartedAt: new Date((zero + startedAt) * 1_000).toISOString() };
+    const allocation = { Job, TaskGroup: 'app', DesiredStatus: 'run', ClientStatus: 'running', TaskStates: { main } };
+    return Promise.resolve(path.endsWith('/checks') ? { check } : allocation);
+  };
+  const recovery = { id: 'a', namespace: 'default', signal: new AbortController().signal };
+  const outcome = restartUntilHealthy({ get } as never, recovery, () => Promise.resolve((isRestarted = true))).then(
+    () => Date.now() / 1_000 - zero,
+    String,
+  );
+  await jest.runAllTimersAsync();
+  return outcome;
+}
+
+test.each<[string, Course, unknown]>([
+  ['the new start is reported late', (at) => ({ startedAt: at < 3 ? -60 : 0, passedAt: at }), 5],
+  ['the check keeps its earlier success', (at) => ({ startedAt: 0, passedAt: at < 10 ? -1 : 10 }), 12],
+  ['the task needs time to listen', (at) => ({ startedAt: 0, ...(at >= 4 && { passedAt: at }) }), 6],
+  ['the task starts once more', (at) => ({ startedAt: at < 2 ? 0 : 1, passedAt: at }), 4],
+  ['the check never passes', () => ({ startedAt: 0 }), expect.stringContaining('its check "up" has not passed')],
+])('a restart waits for health if %s', async (_, course, expected) => expect(await waitFor(course)).toEqual(expected));
