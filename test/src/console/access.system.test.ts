@@ -172,6 +172,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('the console of a region wit
         await open('Tokens');
         await create('token', { Name: 'Ready', Roles: 'reading' });
         const secret = await page.getByRole('alert').locator('code').innerText();
+        await press(page, 'Done');
         await page.keyboard.type('/read');
         for (const name of ['Policies', 'Roles']) await palette.getByRole('group', { name }).waitFor();
         await palette.getByRole('option', { name: /Ready/ }).click();

@@ -143,6 +143,22 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
     await eventually(async () => expect(await cron()).toContain('no database'));
   });
 
+  test('refuses to revert to a release whose volume is lost', () =>
+    visitAs(agent.token ?? '', 'apps/shop@default?tab=releases', async (page) => {
+      await page.route('**/v1/job/shop/versions*', async (route) => {
+        const response = await route.fetch();
+        const body = (await response.text()).replaceAll(
+          '"Volumes":null',
+          '"Volumes":{"data":{"Source":"steppe-shop--data"}}',
+        );
+        await route.fulfill({ response, body });
+      });
+      await page.reload();
+      await confirm(row(page, /^v0/), 'Revert');
+      await page.getByText('Nothing was reverted, because the volume steppe-shop--data no longer exists.').waitFor();
+      await page.unrouteAll({ behavior: 'ignoreErrors' });
+    }));
+
   test.each([
     ['list-jobs', 'apps', /Your token does not allow this/],
     ['list-jobs', 'apps/shop@default', /does not allow reading this app/],

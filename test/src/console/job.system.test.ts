@@ -81,6 +81,9 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of a job', () => {
         await page.getByLabel('Count').fill('2');
         await press(page, 'Scale');
         await page.getByText('2 of 2 running').waitFor();
+        await eventually(async () =>
+          expect(await agent.json('/v1/job/scaled/deployment')).toMatchObject({ JobVersion: 1, Status: 'successful' }),
+        );
         expect(await confirm(page, 'Restart')).toContain(
           'The running tasks of "app" will restart, one allocation at a time.',
         );

@@ -139,21 +139,25 @@ describeWith(CHROMIUM, 'chromium is not installed')('the command palette', () =>
     }));
 
   test('leads to namespaces, which are created without replacing others, and deleted', () =>
-    visit('namespaces', async (page) => {
-      const create = async (): Promise<void> => {
-        await page.getByRole('link', { name: 'New namespace' }).click();
-        await page.getByLabel('Name', { exact: true }).fill('apps');
-        await press(page, 'Create namespace');
-      };
-      const row = page.getByRole('row', { name: /apps/ });
-      await create();
-      await row.getByRole('link', { name: 'Edit' }).click();
-      await page.getByRole('region', { name: 'Edit namespace' }).getByLabel('Description').fill('of the shop');
-      await press(page, 'Save namespace');
-      await page.getByRole('row', { name: /apps of the shop all/ }).waitFor();
-      await create();
-      await page.getByText('There is already a namespace "apps".').waitFor();
-      expect(await confirm(row, 'Delete')).toContain('"apps" will be deleted.');
-      await row.waitFor({ state: 'detached' });
-    }));
+    visit(
+      'namespaces',
+      async (page) => {
+        const create = async (): Promise<void> => {
+          await page.getByRole('link', { name: 'New namespace' }).click();
+          await page.getByLabel('Name', { exact: true }).fill('apps');
+          await press(page, 'Create namespace');
+        };
+        const row = page.getByRole('row', { name: /apps/ });
+        await create();
+        await row.getByRole('link', { name: 'Edit' }).click();
+        await page.getByRole('region', { name: 'Edit namespace' }).getByLabel('Description').fill('of the shop');
+        await press(page, 'Save namespace');
+        await page.getByRole('row', { name: /apps of the shop all/ }).waitFor();
+        await create();
+        await page.getByText('Another namespace already has this name.').waitFor();
+        expect(await confirm(row, 'Delete')).toContain('"apps" will be deleted.');
+        await row.waitFor({ state: 'detached' });
+      },
+      { expected: /status of 409/ },
+    ));
 });

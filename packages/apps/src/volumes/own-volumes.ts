@@ -1,12 +1,12 @@
 // This module checks that the volumes on which an app would start are the ones that hold its data.
+import { findVolumeFault, type VolumeFault } from '@steppe/api/internal';
 import { shellWord } from '@steppe/command-line';
 import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
-import { isAppJob } from '../record/deployed-job.js';
 import { TERMS } from '../terms.js';
-import { keyOf, sourcesOf, volumesNamed } from './volume-names.js';
+import { keyOf, volumesNamed } from './volume-names.js';
 
 interface VolumeProblem {
   readonly kind: 'missing' | 'unavailable' | 'replaced' | 'duplicate';
@@ -20,8 +20,8 @@ interface VolumeProblem {
  */
 export function volumeProblem(app: AppState, source: string): VolumeProblem | undefined {
   if (app.volumes === undefined) return undefined;
-  const recorded = app.record.Volumes.find(({ Source, ID }) => Source === source && ID !== '');
-  const [volume, ...others] = volumesNamed(app, source);
+  const fault = findVolumeFault({ ...app, volumes: app.volumes }, source);
+  if (fault === undefined) return undefined;
   const restore = `\`steppe app volume restore -new-volumes ${shellWord(keyOf(source))} FILE\``;
   const fromBackup = `\`steppe backups restore -namespace=${app.namespace} ${app.name}\``;
   const { deployAnew } = TERMS[app.caller];
@@ -29,37 +29,15 @@ export function volumeProblem(app: AppState, source: string): VolumeProblem | un
     app.spec !== undefined
       ? `To continue from the last backup, run ${fromBackup}; from a saved archive, \`steppe app stop\`, ${restore} and \`steppe app start\`. To start without the data, run ${deployAnew}.`
       : `To start without the data, run ${deployAnew}.`;
-  if (volume === undefined) {
-    const wasMounted = app.versions.some((job) => isAppJob(job) && sourcesOf(job).includes(source));
-    if (recorded === undefined && !wasMounted) return undefined;
-    return { kind: 'missing', cause: `the volume ${source} no longer exists`, remedy: anew };
-  }
-  if (others.length > 0)
-    return {
-      kind: 'duplicate',
-      cause: `several nodes have a volume ${source}, so the data would be split`,
-      remedy: `If a move or a restore was interrupted, repeat it. Otherwise find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
-    };
-  const node = volume.NodeID.slice(0, 8);
-  if (volume.State === 'unavailable')
-    return {
-      kind: 'unavailable',
-      cause: `the volume ${source} is on the node ${node}, which is down or has been removed`,
-      remedy: `Bring that node back if you can. ${anew}`,
-    };
-  if (volume.State !== 'ready')
-    return {
-      kind: 'unavailable',
-      cause: `the volume ${source} is not offered by its node ${node}`,
-      remedy: `\`steppe node status ${node}\` shows why. If a restore or a move is unfinished, repeat that command, or give it up with \`steppe backups restore -cancel -namespace=${app.namespace} ${app.name}\`. If the directory is missing, put it back. Only if that is lost for good, run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume.ID}\`. ${anew}`,
-    };
-  // A volume without a plugin is accepted, because whoever registers a directory has put the data there.
-  if (recorded === undefined || recorded.ID === volume.ID || volume.PluginID === '') return undefined;
-  return {
-    kind: 'replaced',
-    cause: `the volume ${source} has been replaced by another of that name, on the node ${node}`,
-    remedy: `To use that one with whatever it holds, run ${deployAnew}.`,
+  const { kind, cause, volume } = fault;
+  const remedies: Readonly<Record<VolumeFault['kind'], string>> = {
+    missing: anew,
+    duplicate: `If a move or a restore was interrupted, repeat it. Otherwise find them with \`steppe volume status -type=host -namespace=${app.namespace}\`, and delete the spare ones.`,
+    'node-down': `Bring that node back if you can. ${anew}`,
+    'not-offered': `\`steppe node status ${volume?.NodeID.slice(0, 8)}\` shows why. If a restore or a move is unfinished, repeat that command, or give it up with \`steppe backups restore -cancel -namespace=${app.namespace} ${app.name}\`. If the directory is missing, put it back. Only if that is lost for good, run \`steppe app stop\` and \`steppe volume delete -type=host -force -namespace=${app.namespace} ${volume?.ID}\`. ${anew}`,
+    replaced: `To use that one with whatever it holds, run ${deployAnew}.`,
   };
+  return { kind: kind === 'node-down' || kind === 'not-offered' ? 'unavailable' : kind, cause, remedy: remedies[kind] };
 }
 
 export const problemText = ({ cause, remedy }: VolumeProblem): string =>

@@ -1,4 +1,5 @@
-import type { ApiClient, HostVolumeStub, Job } from '@steppe/api';
+import type { ApiClient, HostVolumeStub } from '@steppe/api';
+import { sourcesOf } from '@steppe/api/internal';
 import { parseAppVolume } from '@steppe/domain/internal';
 import { createHash, randomBytes } from 'node:crypto';
 import type { Strings, VolumeMount } from '../record/app-spec.js';
@@ -19,9 +20,6 @@ export const volumePrefix = (app: string): string => `steppe-${app}--`;
 
 /** Returns the name that a host volume has in the settings of its app. */
 export const keyOf = (source: string): string => parseAppVolume(source)?.name ?? source;
-
-export const sourcesOf = ({ TaskGroups }: Job): readonly string[] =>
-  (TaskGroups ?? []).flatMap(({ Volumes }) => Object.values(Volumes ?? {}).map(({ Source }) => Source));
 
 export const volumesNamed = ({ volumes = [] }: AppState, source: string): readonly HostVolumeStub[] =>
   volumes.filter(({ Name }) => Name === source);

@@ -98,6 +98,26 @@ test('places nothing on a node that has gone down since the plan was checked', a
   expect(region.allocations()).toHaveLength(1);
 });
 
+test('places no successor of an allocation that was collected since the plan was made', async () => {
+  await region.addNode('n');
+  await region.run();
+  await region.settle();
+  const placed = region
+    .allocations()
+    .map((each) => ({ ...each, id: 'new', previousAllocation: each.id, createIndex: 0 }));
+  await region.state.transact((tx) => {
+    for (const { previousAllocation } of placed) tx.delete(ALLOCATIONS, previousAllocation);
+  });
+  const changes = { nodeUpdate: {}, nodeAllocation: { n: placed } };
+  const job = { namespace: 'default', id: 'web' };
+  const written = region.store.write(
+    { evalId: 'e', evalToken: 't', priority: 50, allAtOnce: false, job, snapshotIndex: 1, ...changes },
+    { rejectedNodes: [], refreshIndex: 0, allocIndex: 0, ...changes },
+    new TimeSlicer(region.clock),
+  );
+  await expect(written).rejects.toMatchObject({ code: 'PLAN_OUTDATED' });
+});
+
 test.each([2, 30])('deletes %i finished allocations only with their job', async (Count) => {
   const Tasks = [{ Name: 'main', Driver: 'raw_exec', Resources: { CPU: 10, MemoryMB: 10 } }];
   await region.addNode('n');

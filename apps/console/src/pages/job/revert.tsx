@@ -1,5 +1,5 @@
 import type { Job } from '@steppe/api';
-import { isAppService, marksOf, revertedValues } from '@steppe/api/internal';
+import { findVolumeFault, isAppService, marksOf, revertedValues, sourcesOf, unlessDenied } from '@steppe/api/internal';
 import { Undo2 } from 'lucide-preact';
 import { useState } from 'preact/hooks';
 import { client } from '../../data/client.js';
@@ -37,6 +37,7 @@ export function Revert({ job, target }: { readonly job: Job; readonly target: Jo
   );
   const revert = async (): Promise<Outcome> => {
     choose('');
+    if (isApp) await requireVolumes(target);
     const request = { JobID: job.ID, JobVersion: Version, EnforcePriorVersion: job.Version, RevertValues };
     const { Warnings } = await client.put('/v1/job/{id}/revert', of, request);
     return { text: `Reverting to version ${Version}.`, warnings: Warnings };
@@ -61,4 +62,19 @@ export function Revert({ job, target }: { readonly job: Job; readonly target: Jo
       Revert
     </Action>
   );
+}
+
+/** Refuses a release whose data is lost, as `steppe app revert` does. A token that may not list volumes cannot tell. */
+async function requireVolumes(target: Job): Promise<void> {
+  const { ID: name, Namespace: namespace } = target;
+  const sources = sourcesOf(target);
+  const volumes =
+    sources.length === 0 ? undefined : await unlessDenied(client.get('/v1/volumes', { type: 'host', namespace }));
+  if (volumes === undefined) return;
+  const record = await client.get('/v1/steppe/app/{name}', { name, namespace });
+  const [fault] = sources.flatMap((source) => findVolumeFault({ record, versions: [target], volumes }, source) ?? []);
+  if (fault !== undefined)
+    throw new Error(
+      `Nothing was reverted, because ${fault.cause}. "steppe app revert ${target.Version}" names the remedies.`,
+    );
 }

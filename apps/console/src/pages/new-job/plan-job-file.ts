@@ -43,8 +43,9 @@ export async function planJobFile(file: JobFile, keepsCounts: boolean): Promise<
   const submission = await fetchSubmission(key, current.Version);
   const { base } = file;
   const isBehind = base?.id === key.id && base.namespace === key.namespace && base.version !== current.Version;
-  // Scaling, stopping and starting make new versions with the same file.
-  const hasChanged = isBehind && !isSameFile(submission, await fetchSubmission(key, base.version));
+  // Scaling, stopping and starting make new versions with the same file. A job in JSON has the state that they change.
+  const hasChanged =
+    isBehind && (format === 'json' || !isSameFile(submission, await fetchSubmission(key, base.version)));
   const newer = hasChanged ? { ...key, version: current.Version } : undefined;
   const groups = job.TaskGroups ?? [];
   const scaled = (await findScaledGroups(current, submission)).filter(({ name, written }) =>
