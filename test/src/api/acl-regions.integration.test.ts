@@ -28,35 +28,6 @@ const GROUP = { Name: 'front', Tasks: [{ Name: 'main', Driver: 'raw_exec', Confi
 const send = (agent: TestAgent, method: string, path: string, body?: object, token = secretOf('root')) =>
   agent.request(path, { method, token, ...(body === undefined ? {} : { body: JSON.stringify(body) }) });
 
-const JWT = { Type: 'JWT', TokenLocality: 'global', MaxTokenTTL: '10m', Config: { JWKSURL: 'https://idp.test/keys' } };
-
-test.each([
-  ['/v1/acl/policy/checked', { Name: 'checked', Rules: 'node { policy = "read" }' }, 'Description'],
-  ['/v1/acl/role', { Name: 'checked', Policies: [{ Name: 'agent-read' }] }, 'Description'],
-  ['/v1/acl/token', { Type: 'client', Global: true, Policies: ['agent-read'] }, 'Name'],
-  ['/v1/acl/auth-method/checked', { Name: 'checked', ...JWT }, 'TokenNameFormat'],
-  ['/v1/acl/binding-rule', { AuthMethod: 'checked', BindType: 'policy', BindName: 'checked' }, 'Description'],
-  ['/v1/namespace/checked', { Name: 'checked', Meta: { z: '1', a: '2' } }, 'Description'],
-])(
-  'of two writes to %s with the hash of another region’s copy, only the first succeeds',
-  async (creation, body, key) => {
-    const { text } = await send(north, 'PUT', `${creation}?hash=none`, body);
-    const { ID, AccessorID = ID } = JSON.parse(text || '{}') as { readonly ID?: string; readonly AccessorID?: string };
-    const path = AccessorID === undefined ? creation : `${creation}/${AccessorID}`;
-    const copy = await eventually(async () => {
-      const reply = await send(south, 'GET', `${path}?hashes=true`);
-      expect(reply.status).toBe(200);
-      return reply.json() as { readonly Hash: string };
-    });
-    const write = async (hash: string, value: string): Promise<number> =>
-      (await send(south, 'PUT', `${path}?hash=${encodeURIComponent(hash)}`, { ...copy, [key]: value })).status;
-    expect([await write(copy.Hash, 'first'), await write(copy.Hash, 'second'), await write('none', 'third')]).toEqual([
-      200, 409, 409,
-    ]);
-    expect((await send(north, 'GET', path)).json()).toMatchObject({ [key]: 'first' });
-  },
-);
-
 test('policies, roles and global tokens of the authoritative region work in the other region, but local tokens do not', async () => {
   const role = (
     await send(north, 'PUT', '/v1/acl/role', { Name: 'ops', Policies: [{ Name: 'agent-read' }] })
@@ -149,3 +120,32 @@ test('a namespace deleted in the authoritative region stays while a local job ne
   await send(north, 'PUT', '/v1/namespace', { Name: 'next' });
   await eventually(async () => expect(await namesIn(south, '/v1/namespaces')).toEqual(['default', 'next']));
 });
+
+const JWT = { Type: 'JWT', TokenLocality: 'global', MaxTokenTTL: '10m', Config: { JWKSURL: 'https://idp.test/keys' } };
+
+test.each([
+  ['/v1/acl/policy/checked', { Name: 'checked', Rules: 'node { policy = "read" }' }, 'Description'],
+  ['/v1/acl/role', { Name: 'checked', Policies: [{ Name: 'agent-read' }] }, 'Description'],
+  ['/v1/acl/token', { Type: 'client', Global: true, Policies: ['agent-read'] }, 'Name'],
+  ['/v1/acl/auth-method/checked', { Name: 'checked', ...JWT }, 'TokenNameFormat'],
+  ['/v1/acl/binding-rule', { AuthMethod: 'checked', BindType: 'policy', BindName: 'checked' }, 'Description'],
+  ['/v1/namespace/checked', { Name: 'checked', Meta: { z: '1', a: '2' } }, 'Description'],
+])(
+  'of two writes to %s with the hash of another region’s copy, only the first succeeds',
+  async (creation, body, key) => {
+    const { text } = await send(north, 'PUT', `${creation}?hash=none`, body);
+    const { ID, AccessorID = ID } = JSON.parse(text || '{}') as { readonly ID?: string; readonly AccessorID?: string };
+    const path = AccessorID === undefined ? creation : `${creation}/${AccessorID}`;
+    const copy = await eventually(async () => {
+      const reply = await send(south, 'GET', `${path}?hashes=true`);
+      expect(reply.status).toBe(200);
+      return reply.json() as { readonly Hash: string };
+    });
+    const write = async (hash: string, value: string): Promise<number> =>
+      (await send(south, 'PUT', `${path}?hash=${encodeURIComponent(hash)}`, { ...copy, [key]: value })).status;
+    expect([await write(copy.Hash, 'first'), await write(copy.Hash, 'second'), await write('none', 'third')]).toEqual([
+      200, 409, 409,
+    ]);
+    expect((await send(north, 'GET', path)).json()).toMatchObject({ [key]: 'first' });
+  },
+);

@@ -99,7 +99,7 @@ describe('policies', () => {
       'a',
       { Name: 'a', Rules: '{"namespace":{"dev":[{"policy":"read"}]}}' },
       400,
-      'Invalid namespace name: ',
+      "Invalid namespace name ''",
     ],
     ['incomplete job ACL', 'a', { Name: 'a', JobACL: { JobID: 'j' } }, 400, 'namespace must be set to set job ID'],
     [

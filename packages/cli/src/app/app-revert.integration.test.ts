@@ -55,8 +55,8 @@ test('an automatic revert does not count as that of the user, and the releases t
   ).toEqual([
     '4|revert to 0|deployed, serving',
     '3|automatic revert to 1|deployed',
-    '2|code|failed',
-    '1|code|deployed',
+    '2|code and values|failed',
+    '1|code and values|deployed',
     '0|code|deployed',
   ]);
   expect(out.split('\n')[1]).toContain('ada');
