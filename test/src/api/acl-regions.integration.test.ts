@@ -136,11 +136,8 @@ test.each([
     const { text } = await send(north, 'PUT', `${creation}?hash=none`, body);
     const { ID, AccessorID = ID } = JSON.parse(text || '{}') as { readonly ID?: string; readonly AccessorID?: string };
     const path = AccessorID === undefined ? creation : `${creation}/${AccessorID}`;
-    const copy = await eventually(async () => {
-      const reply = await send(south, 'GET', `${path}?hashes=true`);
-      expect(reply.status).toBe(200);
-      return reply.json() as { readonly Hash: string };
-    });
+    await eventually(async () => expect((await send(south, 'GET', path)).status).toBe(200));
+    const copy = (await send(south, 'GET', `${path}?hashes=true`)).json() as { readonly Hash: string };
     const write = async (hash: string, value: string): Promise<number> =>
       (await send(south, 'PUT', `${path}?hash=${encodeURIComponent(hash)}`, { ...copy, [key]: value })).status;
     expect([await write(copy.Hash, 'first'), await write(copy.Hash, 'second'), await write('none', 'third')]).toEqual([

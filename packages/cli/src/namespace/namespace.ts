@@ -1,4 +1,4 @@
-import { type ApiClient, type Namespace } from '@steppe/api';
+import type { ApiClient, Namespace } from '@steppe/api';
 import { ifUnchanged, unlessMissing } from '@steppe/api/internal';
 import { encodeNamespace, NAMESPACE_LIMITS_WIRE } from '@steppe/domain/internal';
 import { goQuote, type FlagTable } from '@steppe/values';

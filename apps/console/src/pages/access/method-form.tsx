@@ -102,7 +102,7 @@ export function MethodForm({ from, isDeleted, close, onWarnings }: MethodFormPro
   };
   const [firstRow, ...otherRows] = CONFIG_FIELDS[type].map((row) => (
     <div key={row[0]?.key} class="access-fields">
-      {row.map(({ key, notation: _, ...field }) => (
+      {row.map(({ key, ...field }) => (
         <Field key={key} {...field} value={String(values[key])} onInput={set(key)} />
       ))}
     </div>
