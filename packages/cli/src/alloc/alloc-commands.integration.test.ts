@@ -121,6 +121,14 @@ describe('alloc status', () => {
     expect(code).toBe(0);
   });
 
+  test('lists all allocations with -t and no ID', async () => {
+    const { run } = await start();
+    expect(await run('alloc status', ['-t', '{{range .}}{{.ID}}{{end}}'])).toMatchObject({
+      code: 0,
+      out: `${ALLOC_ID}${OTHER_ID}\n`,
+    });
+  });
+
   test('supports -short, -json and -verbose', async () => {
     const scored = { NodeID: NODE_ID, Scores: { binpack: 0.0139874, 'node-affinity': 0 }, NormScore: -0.4671 };
     const Metrics = { NodesEvaluated: 3, NodesFiltered: 1, AllocationTime: 66_785, ScoreMetaData: [scored] };

@@ -175,8 +175,7 @@ export const AGENT_SECTIONS: readonly Section[] = [
       http_max_conns_per_client: 'Maximum number of concurrent API connections from one IP address.',
       http_max_active_requests:
         'Reads, and as many writes, that a server handles at once. The others wait for their turn. With 0, nothing waits or is [refused](../operating/overload.md).',
-      http_max_queued_requests:
-        'Reads, and as many writes, of one token that may wait for any time, as long as their callers do.',
+      http_max_queued_requests: 'Writes of one token that may wait for any time, as long as their callers do.',
       http_max_queue_time: 'How long the requests of a caller that floods the server wait before they are refused.',
       rpc_handshake_timeout: 'Time within which an RPC connection must complete its handshake.',
       rpc_max_conns_per_client: 'Maximum number of concurrent RPC connections from one IP address; more than 25.',
