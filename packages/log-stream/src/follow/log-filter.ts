@@ -62,17 +62,18 @@ export class LogFilter {
 
   /** Checks the cheap conditions. */
   #passes(record: PublishedRecord): boolean {
-    const { text } = this.#options;
+    const { text, loggers = [], fields = [] } = this.#options;
+    // Reading the name or the fields makes a plain copy of the record, which a reader without filters does not need.
     return (
-      this.#isNamed(record) &&
-      this.#hasFields(record) &&
+      (loggers.length === 0 || this.#isNamed(record)) &&
+      (fields.length === 0 || this.#hasFields(record)) &&
       (text === undefined || searchedTexts(record).some((each) => each.includes(text)))
     );
   }
 
   #isNamed({ record: { name } }: PublishedRecord): boolean {
     const { loggers = [] } = this.#options;
-    return loggers.length === 0 || loggers.some((logger) => name === logger || name.startsWith(`${logger}.`));
+    return loggers.some((logger) => name === logger || name.startsWith(`${logger}.`));
   }
 
   #hasFields({ record: { fields, implied } }: PublishedRecord): boolean {

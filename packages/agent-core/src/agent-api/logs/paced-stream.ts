@@ -2,7 +2,7 @@ import { stream, type ByteSink, type Reply, type StreamWriter } from '@steppe/ht
 import { SystemClock, type Clock, type Timer } from '@steppe/runtime';
 
 /** Writes that follow each other sooner are sent together, unless they reach `MAX_HELD_BYTES`. */
-const PACE_MS = 10;
+const PACE_MS = 40;
 const MAX_HELD_BYTES = 64 * 1_024;
 
 /**
