@@ -10,6 +10,7 @@ import {
   listOwnRecords,
   listWantedVolumes,
   planRestore,
+  requireLoader,
   takesWork,
   type JobName,
   type PlannedRestore,
@@ -71,6 +72,7 @@ export const backupsRestore = defineCommand({
           ? `The repository has no good backup of the volumes of ${oneLine(id)}. \`steppe backups list\` shows what it has.`
           : `The repository has no good backup of ${oneLine(flags.from)} that fits ${oneLine(id)}. Two apps must give their volumes the same names, and two jobs their groups and volume blocks.`,
       );
+    requireLoader(job, restores);
     const named = flags.node === undefined ? [] : [await resolveNodeId(client, flags.node)];
     const heir = restores.every(({ volume }) => volume)
       ? undefined

@@ -49,6 +49,7 @@ export {
   applyRestores,
   nameBackup,
   planRestore,
+  requireLoader,
   type PlannedRestore,
   type WantedVolume,
 } from '../volumes/restore-backups.js';

@@ -1,5 +1,6 @@
 // Reads from jobs and allocations which host volumes they write to.
 import type { Allocation, Job, Task, TaskGroup } from '@steppe/api';
+import { LOAD_TASK } from '@steppe/domain/internal';
 
 type Request = NonNullable<TaskGroup['Volumes']>[string];
 
@@ -34,3 +35,7 @@ export const sourcesOfJob = ({ TaskGroups }: Job): ReadonlyMap<string, string> =
       ),
     ),
   );
+
+/** Finds the task that loads a dump before the others start. */
+export const findLoader = (tasks: readonly Task[]): Task | undefined =>
+  tasks.find(({ Name, Lifecycle }) => Name === LOAD_TASK && Lifecycle?.Hook === 'prestart' && !Lifecycle.Sidecar);

@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
+import type { Job } from '@steppe/api';
 import { hostVolumeFile } from '../backups/repository.js';
 import type { StoredBackup } from '../backups/restic.js';
-import { planRestore, type WantedVolume } from './restore-backups.js';
+import { planRestore, requireLoader, type WantedVolume } from './restore-backups.js';
 
 const nameOf = (name: string, namespace = 'default') => ({ name, namespace, origin: 'first' });
 const wantedOf = (name: string): WantedVolume => ({ ...nameOf(name), line: [], sources: [nameOf(name)] });
@@ -29,4 +30,14 @@ test('the backup of another owner is refused, and so is the latest while a snaps
   expect(() => choose(FOREIGN)).toThrow('name its owner with -from');
   expect(() => choose('together', ['f00d'])).toThrow('the latest backup may be missing');
   expect(choose(TORN, ['f00d'])).toHaveLength(2);
+});
+
+test('a dump is refused for a job that would not load it', () => {
+  const planOf = (backup: StoredBackup) =>
+    planRestore([wantedOf('a')], { backups: [backup], unreadable: [], nodes: [] }, 'latest').restores;
+  const dump = planOf({ ...backupOf('a', 100), file: hostVolumeFile(nameOf('a'), 'dump') });
+  const jobOf = (Hook: string) => ({ TaskGroups: [{ Tasks: [{ Name: 'steppe-load', Lifecycle: { Hook } }] }] }) as Job;
+  expect(() => requireLoader(jobOf('poststart'), dump)).toThrow('no prestart task steppe-load');
+  expect(() => requireLoader(jobOf('prestart'), dump)).not.toThrow();
+  expect(() => requireLoader(jobOf('poststart'), planOf(backupOf('a', 100)))).not.toThrow();
 });

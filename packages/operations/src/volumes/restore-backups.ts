@@ -1,5 +1,5 @@
 // Chooses the backups of some volumes, and restores them.
-import type { NodeListStub } from '@steppe/api';
+import type { Job, NodeListStub } from '@steppe/api';
 import {
   createSuccessor,
   findTarget,
@@ -10,12 +10,13 @@ import {
   type Target,
   type VolumeAddress,
 } from '@steppe/apps/internal';
-import { DUMP_FILE, parseAppVolume } from '@steppe/domain/internal';
+import { DUMP_FILE, LOAD_TASK, parseAppVolume } from '@steppe/domain/internal';
 import { encodeTarHeader, TAR_END, tarPadding } from '@steppe/runtime/internal';
 import { randomUUID } from 'node:crypto';
 import { CLUSTER_FILE, contentOf, describeFile, parseHostVolumeFile, volumeFile } from '../backups/repository.js';
 import type { Chunks } from '../backups/restic-process.js';
 import { describeUnreadable, type BackupListing, type Restic, type StoredBackup } from '../backups/restic.js';
+import { findLoader } from './job-volumes.js';
 import type { TransferSession } from './transfer-session.js';
 
 /** Names a volume in the repository. Without an origin, it stands for every volume that has had the name. */
@@ -80,6 +81,15 @@ export function planRestore(
     return backup === undefined ? [] : [{ wanted, backup, ...findTarget(wanted.line, nodes) }];
   });
   return { restores, unsaved: all.filter((_, at) => choices[at]?.length === 0) };
+}
+
+/** @throws if the plan has a dump, but the job would start without loading it */
+export function requireLoader({ TaskGroups }: Pick<Job, 'TaskGroups'>, planned: readonly PlannedRestore[]): void {
+  const dump = planned.find(({ backup }) => parseHostVolumeFile(backup.file)?.kind === 'dump');
+  if (dump === undefined || TaskGroups?.some(({ Tasks }) => findLoader(Tasks ?? []) !== undefined) === true) return;
+  throw new Error(
+    `Nothing was changed, because ${nameBackup(dump.backup)} is a dump, and the job has no prestart task ${LOAD_TASK} to load it. Add that task, or get the dump with \`steppe backups fetch\`.`,
+  );
 }
 
 /**

@@ -4,7 +4,7 @@ import { unlessMissing } from '@steppe/api/internal';
 import { execIn, readVolume, readVolumeStatus, type BackupRecord, type KnownVolume } from '@steppe/apps/internal';
 import { LOAD_TASK, SAVE_ACTION } from '@steppe/domain/internal';
 import { errorMessage } from '@steppe/values';
-import { groupOf, mountedSources } from '../../volumes/job-volumes.js';
+import { findLoader, groupOf, mountedSources } from '../../volumes/job-volumes.js';
 import { hostVolumeFile } from '../repository.js';
 import type { Chunks } from '../restic-process.js';
 import type { Saving } from './saving.js';
@@ -41,10 +41,7 @@ export function findSaveCommand(allocation: Allocation, source: string): Command
   const task = tasks.find(({ Actions }) => Actions?.some(({ Name }) => Name === SAVE_ACTION));
   const action = task?.Actions?.find(({ Name }) => Name === SAVE_ACTION);
   if (task === undefined || action === undefined) return undefined;
-  const loader = tasks.find(
-    ({ Name, Lifecycle }) => Name === LOAD_TASK && Lifecycle?.Hook === 'prestart' && !Lifecycle.Sidecar,
-  );
-  const [loaded, other] = sourcesOf(loader);
+  const [loaded, other] = sourcesOf(findLoader(tasks));
   if ((loaded === undefined || other !== undefined) && sourcesOf(task).includes(source))
     throw new Error(
       `Its job has the action ${SAVE_ACTION}, but no prestart task ${LOAD_TASK} that mounts exactly one host volume for writing, so nothing could load the dump.`,
