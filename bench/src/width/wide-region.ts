@@ -182,7 +182,7 @@ export class WideRegion {
     const Job = { ID: 'web', Datacenters: [DATACENTER], Constraints: constraints, TaskGroups: [group] };
     await this.#put('/v1/jobs', { Job, Submission: { Source: JSON.stringify({ Job }), Format: 'json' } });
     type Row = Readonly<Record<string, string>>;
-    const first = async (path: string, test = (_: Row): boolean => true): Promise<Row> =>
+    const first = async (path: string, test: (row: Row) => boolean = () => true): Promise<Row> =>
       (await this.#server.json<readonly Row[]>(path)).find(test) ?? {};
     const allocOn = (name: string): Promise<Row> =>
       eventually(WITHIN_MS, async () => {

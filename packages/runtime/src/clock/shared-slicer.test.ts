@@ -83,8 +83,8 @@ describe('a shared slicer', () => {
 
   test.each([
     [0, 8],
-    [50, 58],
-    [500, 108],
+    [50, 50],
+    [500, 100],
   ])('after %i ms of other work in a turn, long work gets %i ms', async (otherMs, longMs) => {
     let [nowMs, workedMs] = [0, 0];
     const turns: number[] = [];

@@ -27,7 +27,7 @@ const AT_ONCE_MS = 3;
 /** Time for all waiting work in each turn of the event loop. */
 const TURN_MS = 8;
 /**
- * Long work gets as much extra time as the rest of the turn has taken, up to this much. With a fixed time, a flood of
+ * Long work gets as much time as the work outside the slicer has taken, up to this much. With a fixed time, a flood of
  * writes would starve the lists of others, because it makes the turns long.
  */
 const MAX_MATCHED_MS = 100;
@@ -142,8 +142,9 @@ export class SharedSlicer {
 
   /** @param leftMs - when the slicer last left the event loop to other work */
   async #serveTurn(leftMs: number): Promise<void> {
+    const matchedMs = Math.min(MAX_MATCHED_MS, this.#clock.monotonic() - leftMs);
     for (const [lane, ms] of EXTRA_MS) await this.#serveAlone(this.#lanes[lane], ms);
-    await this.#serveAlone(this.#lanes.long, Math.min(MAX_MATCHED_MS, this.#clock.monotonic() - leftMs));
+    await this.#serveAlone(this.#lanes.long, matchedMs - TURN_MS);
     const endMs = this.#clock.monotonic() + TURN_MS;
     for (
       let queue = this.#nextQueue();

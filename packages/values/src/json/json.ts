@@ -106,6 +106,7 @@ const encodeCompact = (input: unknown): string => flattened(compactText(input, M
 
 /** Concatenation creates a rope, which takes several times the memory of its text until something reads it. */
 function flattened(text: string): string {
+  // oxlint-disable-next-line unicorn/prefer-string-starts-ends-with -- only a regular expression is sure to read the text
   /^/.test(text);
   return text;
 }
@@ -160,6 +161,7 @@ function membersOf(keys: readonly string[]): readonly Member[] {
     .map((key, at) => ({ key, at, first: `{${quote(key)}:`, next: `,${quote(key)}:` }))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
   if (members.reduce((sum, { next }) => sum + next.length, 0) > MAX_SHAPES.textLength) return members;
+  // oxlint-disable-next-line steppe/cache -- every program that encodes JSON would have to load the cache's library
   if (SHAPES.size >= MAX_SHAPES.firstKeys) SHAPES.clear();
   SHAPES.set(firstKey, [{ keys, members }, ...similar.slice(0, MAX_SHAPES.each - 1)]);
   return members;
