@@ -6,8 +6,8 @@ import type { CliIo } from '../shared/cli-io.js';
 import { copyFrames } from './frame-copy.js';
 import { startPosition, Tail } from './tail.js';
 
-/** Prints the last lines of a file through a fake agent. A file that is followed then grows by `later`. */
-async function tail(file: string, n: number, { frameBytes = 65_536, later = '' } = {}) {
+/** Prints the last lines of a file through a fake agent. The file then grows by `later`. */
+async function tail(file: string, n: number, { frameBytes = 65_536, later = '', follow = 'false' } = {}) {
   const [content, printed] = [Buffer.from(file), [] as Uint8Array[]];
   let readBytes = 0;
   async function* frames(offset: number) {
@@ -21,7 +21,7 @@ async function tail(file: string, n: number, { frameBytes = 65_536, later = '' }
   const client = { download: async (_: string, { offset }: { offset: number }) => ({ body: frames(offset) }) };
   const io = { writeOut: (bytes: Uint8Array) => printed.push(bytes), written: async () => undefined };
   const start = startPosition({ n });
-  const copy = { path: '', query: {}, start, signal: new AbortController().signal };
+  const copy = { path: '', query: { follow }, start, signal: new AbortController().signal };
   await copyFrames(client as unknown as ApiClient, copy, io as unknown as CliIo);
   return { text: Buffer.concat(printed).toString(), readBytes };
 }
@@ -44,9 +44,11 @@ test.each([20, 100, 2_000])('reads little more than it prints, with lines of %i 
   expect(readBytes).toBeLessThan(1.15 * text.length + 65_536);
 });
 
-test('loses nothing of what a busy task writes right after the tail', async () => {
-  const { text } = await tail('old\n'.repeat(1_000), 1, { later: 'a\nb\nc\n' });
-  expect(text).toBe('old\na\nb\nc\n');
+test.each([
+  ['true', 'old\na\nb\nc\n'],
+  ['false', 'old\n'],
+])('with follow=%s, the tail of a busy task is %j', async (follow, expected) => {
+  expect((await tail('old\n'.repeat(1_000), 1, { later: 'a\nb\nc\n', follow })).text).toBe(expected);
 });
 
 test('says when the lines exceed the limit', () => {

@@ -30,6 +30,10 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
   const reader = new FrameReader();
   let tail = start.lines === undefined ? undefined : new Tail(start.offset, start.lines);
   let earlier: StartPosition | undefined;
+  const isFollowing = query['follow'] === 'true';
+  /** Without following, a tail is all that is printed, however fast the file grows. */
+  const isDone = (): boolean =>
+    earlier !== undefined || (!isFollowing && start.lines !== undefined && tail === undefined);
   let quiet: NodeJS.Timeout | undefined;
   const awaitSilence = (): void => {
     if (ended?.aborted === true) scope.setDeadline({ clock: new SystemClock(), timeoutMs: SILENCE_MS });
@@ -55,20 +59,20 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
         if (tail === undefined && data.length > 0) write(data);
         tail?.push(frame);
         if (tail?.isFull === true) endTail();
-        if (earlier !== undefined) break;
+        if (isDone()) break;
         if (fileEvent === '') continue;
         endTail();
         io.writeError(`${fileEvent}\n`);
       }
-      if (earlier !== undefined) break;
+      if (isDone()) break;
       clearTimeout(quiet);
-      if (tail !== undefined && query['follow'] === 'true') quiet = setTimeout(endTail, QUIET_MS);
+      if (tail !== undefined && isFollowing) quiet = setTimeout(endTail, QUIET_MS);
       // Backpressure: keeps memory bounded when the terminal is slow.
       await io.written();
       if (hasData) awaitSilence();
     }
-    if (earlier === undefined) reader.end();
-    if (earlier === undefined && query['follow'] === 'true') await throwIfDenied(client, copy);
+    if (!isDone()) reader.end();
+    if (!isDone() && isFollowing) await throwIfDenied(client, copy);
   } catch (error) {
     // An interrupt aborts requests, so their errors are expected.
     if (!signal.aborted) throw error;

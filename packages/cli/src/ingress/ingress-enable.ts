@@ -15,7 +15,8 @@ const FLAGS = {
   image: { kind: 'string', usage: `image of Traefik; initially ${INGRESS_DEFAULTS.image} if the node runs containers` },
   program: {
     kind: 'string',
-    usage: 'name or path of Traefik on the node; initially traefik if the node runs no containers',
+    usage:
+      'name or path of Traefik on the node, below /usr or another directory that its sandbox has; initially traefik if the node runs no containers',
   },
   update: {
     kind: 'bool',

@@ -72,8 +72,8 @@ export class LogFollower {
       try {
         return await this.#open();
       } catch (error) {
-        // A refusal is final, unless the agent has just started and does not know any servers yet.
-        const isFinal = error instanceof UnexpectedResponse && error.status < 500;
+        // A refusal is final, unless the agent has just started and does not know any servers yet, or its node is restarting.
+        const isFinal = error instanceof UnexpectedResponse && error.status < 500 && error.code !== 'NODE_UNREACHABLE';
         if (isFinal || performance.now() - begun > RECONNECT_TIMEOUT_MS) {
           throw new Error(`error monitoring logs: ${errorMessage(error)}`, { cause: error });
         }

@@ -69,8 +69,8 @@ export class LogReader {
   }
 
   /**
-   * Reads one file to its end; when following, until the next file exists. @returns whether it was deleted without a
-   * successor
+   * Reads one file to its end; when following, until the next file exists. @returns whether the log ends with it. A
+   * successor that appears later is not read, because this file may have grown too
    */
   async *#readFile(
     file: FileHandle,
@@ -84,19 +84,20 @@ export class LogReader {
   ): AsyncGenerator<FileFrame, boolean> {
     try {
       const path = join(this.#path, prefix + number);
-      let isGone = false;
+      let [isGone, isNewest] = [false, false];
       const atEnd = async () => {
         const numbers = await this.#directory.numbers(prefix);
         // Once the next file exists, this one is complete.
         if ((numbers.at(-1) ?? number) > number) return 'last';
-        if (!follow) return 'stop';
+        isNewest = !follow;
+        if (isNewest) return 'stop';
         // The whole log is deleted when the allocation is garbage collected.
         isGone = !numbers.includes(number);
         return isGone ? 'last' : 'wait';
       };
       const end = yield* readFileFrames(file, { path, position, atEnd, signal }, { clock: this.#clock });
       if (isGone) yield eventFrame(path, end, 'file deleted');
-      return isGone;
+      return isGone || isNewest;
     } finally {
       await file.close();
     }
