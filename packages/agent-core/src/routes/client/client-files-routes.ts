@@ -89,7 +89,11 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           const files = await this.#require(request, READ_LOGS);
           // Must be checked before the reply begins.
           if (!files.hasTask(wanted.task)) throw agentError('ALLOC_LOG_TASK_UNKNOWN', wanted.task);
-          return followed((signal) => markReset(files.logs(wanted, { signal }), wanted.from?.number), { plain, clock });
+          return followed((signal) => markReset(files.logs(wanted, { signal }), wanted.from?.number), {
+            plain,
+            follow: wanted.follow,
+            clock,
+          });
         },
       }),
       defineRoute({
@@ -109,7 +113,11 @@ export class ClientFilesRoutes implements HttpRouteContribution {
           await READ_JOB.authorize(request, allocation.namespace);
           const { follow } = request.parameters;
           const list = () => filesOfJob(deps.client(), allocation);
-          return followed((signal) => followLogChanges(list, { follow, clock, signal }), { plain: false, clock });
+          return followed((signal) => followLogChanges(list, { follow, clock, signal }), {
+            plain: false,
+            follow,
+            clock,
+          });
         },
       }),
       defineRoute({
@@ -138,7 +146,7 @@ export class ClientFilesRoutes implements HttpRouteContribution {
               ? agentError('ALLOC_FILE_MISSING', error.message)
               : error;
           });
-          return followed((signal) => files.stream(wanted, { signal }), { plain, clock });
+          return followed((signal) => files.stream(wanted, { signal }), { plain, follow: wanted.follow, clock });
         },
       }),
       defineRoute({

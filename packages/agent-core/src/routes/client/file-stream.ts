@@ -8,6 +8,12 @@ import { encodeJson } from '@steppe/values';
 const HEARTBEAT_MS = 10_000;
 const HEARTBEAT = Buffer.from('{}');
 
+interface FrameOptions {
+  /** Whether the reader expects no end, so that any end tells it of an interruption. */
+  readonly follow: boolean;
+  readonly clock: Clock;
+}
+
 /** Streams bytes with backpressure. */
 export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>): Reply {
   return stream('text/plain', (sink, { signal }) => pump(open(signal), sink, signal));
@@ -16,9 +22,9 @@ export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Arr
 /** Streams files, either as frames with heartbeats or as plain content. Nothing separates the frames, as in Nomad. */
 export function followed(
   open: (signal: AbortSignal) => AsyncIterable<FileFrame>,
-  { plain, clock }: { readonly plain: boolean; readonly clock: Clock },
+  { plain, ...options }: FrameOptions & { readonly plain: boolean },
 ): Reply {
-  return plain ? byteStream((signal) => extractData(open(signal))) : frameStream(open, clock);
+  return plain ? byteStream((signal) => extractData(open(signal))) : frameStream(open, options);
 }
 
 /** Tells a reader that resumes in the log file `number` if the numbers have begun again, so that it skips nothing. */
@@ -33,11 +39,13 @@ export async function* markReset(frames: AsyncIterable<FileFrame>, number = 0): 
   }
 }
 
-function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, clock: Clock): Reply {
+function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, { follow, clock }: FrameOptions): Reply {
   return stream('application/json', async (sink, { signal }) => {
     const beat = clock.setTicker(HEARTBEAT_MS, () => void sink.write(HEARTBEAT));
     try {
       await pump(encodeFrames(open(signal)), sink, signal);
+      // The reader would take a regular end for the end of the file.
+      if (!follow) signal.throwIfAborted();
     } finally {
       beat.cancel();
     }
