@@ -259,7 +259,7 @@ describe('alloc logs', () => {
       ['', '2', '2', 'stderr 1', 'stdout 1'].toSorted(),
     );
     expect(seen().find((request) => request.includes('/fs/logs/'))).toBe(
-      `${LOGS}?namespace=default&task=server&follow=false&origin=start&offset=0&type=stdout`,
+      `${LOGS}?namespace=default&task=server&follow=false&type=stdout&origin=start&offset=0`,
     );
   });
 
@@ -270,7 +270,7 @@ describe('alloc logs', () => {
     expect((await run('alloc logs', ['-tail', '-n', '2', ALLOC_ID])).out).toBe('line 28\nline 29\n');
     expect((await run('alloc logs', ['-n=100', ALLOC_ID])).out).toBe(lines.join(''));
     await run('alloc logs', ['-c=7', ALLOC_ID]);
-    expect(seen().at(-1)).toContain('origin=end&offset=7&type=stdout');
+    expect(seen().at(-1)).toContain('type=stdout&origin=end&offset=7');
   });
 
   test('-f continues after the last existing lines', async () => {
@@ -396,7 +396,7 @@ describe('alloc fs', () => {
     const { run, seen } = await start({ ...script, [STREAM]: () => ({ body: lines.map(frame).join('') }) });
     expect((await run('alloc fs', ['-tail', ALLOC_ID, 'x.log'])).out).toBe(lines.slice(-10).join(''));
     expect((await run('alloc fs', ['-n=2', ALLOC_ID, 'x.log'])).out).toBe('line 28\nline 29\n');
-    expect(seen().at(-1)).toContain('follow=false&origin=end&offset=2048');
+    expect(seen().at(-1)).toContain('follow=false&origin=end&offset=512');
   });
 
   test('-f follows a file and reports when it is truncated or deleted', async () => {

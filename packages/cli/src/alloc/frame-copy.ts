@@ -58,11 +58,10 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
         const { data, fileEvent } = frame;
         if (tail === undefined && data.length > 0) write(data);
         tail?.push(frame);
-        if (tail?.isFull === true) endTail();
+        // A heartbeat or an event shows that a followed file has no more.
+        if (tail?.isFull === true || (isFollowing && data.length === 0)) endTail();
         if (isDone()) break;
-        if (fileEvent === '') continue;
-        endTail();
-        io.writeError(`${fileEvent}\n`);
+        if (fileEvent !== '') io.writeError(`${fileEvent}\n`);
       }
       if (isDone()) break;
       clearTimeout(quiet);
