@@ -36,7 +36,8 @@ test('a dump is refused for a job that would not load it', () => {
   const planOf = (backup: StoredBackup) =>
     planRestore([wantedOf('a')], { backups: [backup], unreadable: [], nodes: [] }, 'latest').restores;
   const dump = planOf({ ...backupOf('a', 100), file: hostVolumeFile(nameOf('a'), 'dump') });
-  const jobOf = (Hook: string) => ({ TaskGroups: [{ Tasks: [{ Name: 'steppe-load', Lifecycle: { Hook } }] }] }) as Job;
+  const jobOf = (Hook: string) =>
+    ({ TaskGroups: [{ Tasks: [{ Name: 'steppe-load', Lifecycle: { Hook } }] }] }) as unknown as Job;
   expect(() => requireLoader(jobOf('poststart'), dump)).toThrow('no prestart task steppe-load');
   expect(() => requireLoader(jobOf('prestart'), dump)).not.toThrow();
   expect(() => requireLoader(jobOf('poststart'), planOf(backupOf('a', 100)))).not.toThrow();
