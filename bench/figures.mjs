@@ -152,6 +152,23 @@ export const TABLES = {
       ),
     ],
   },
+  width: {
+    peer: 'Nomad',
+    figures: [
+      cost('`alloc logs` of 50 MB', 'width', '`alloc logs ALLOC`, large'),
+      cost('The same, forwarded to another node', 'width', '`alloc logs FAR`, large'),
+      cost('`alloc fs` of 50 MB', 'width', '`alloc fs ALLOC main/local/file`, large'),
+      cost('The same, forwarded to another node', 'width', '`alloc fs FAR main/local/file`, large'),
+      cost('The last 10,000 lines of that log', 'width', '`alloc logs -tail -n 10000 ALLOC`, large'),
+      cost('`job validate`', 'width', '`job validate idle.nomad.hcl`, small'),
+      cost('A list of 5,000 allocations, with a new filter', 'width', '`GET /v1/allocations`, filtered, large'),
+      cost('A list of 2,000 jobs, with a new filter', 'width', '`GET /v1/jobs`, filtered, large'),
+      cost('A directory of 10,000 files', 'width', '`GET /v1/client/fs/ls/:id`, large'),
+      cost('A fuzzy search in the large region', 'width', '`PUT /v1/search/fuzzy`, large'),
+      cost('A heap profile in the large region', 'width', '`GET /v1/agent/pprof/*`, heap, large'),
+      cost('Request rate that a reader of `monitor` costs', 'monitor', 'share of the rate that a local reader costs'),
+    ],
+  },
   overload: {
     peer: 'Nomad',
     figures: [
