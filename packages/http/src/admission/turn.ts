@@ -56,6 +56,10 @@ export class Turn {
     this.#work = { sender, call, isCounted, isForwarded, sinceMs: 0 };
   }
 
+  get account(): string {
+    return this.#work.sender.account;
+  }
+
   /** The number of the caller's other requests that wait here. */
   get heldBack(): number {
     return this.#lane.waitingOf(this.#work.sender);

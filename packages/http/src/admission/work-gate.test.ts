@@ -1,43 +1,30 @@
 import { expect, test } from '@jest/globals';
 import { silentLogger, noMetrics } from '@steppe/runtime';
 import { SimClock } from '@steppe/testing';
-import { Secret } from '@steppe/values';
-import type { ApiCall } from '../request/api-call.js';
 import { WorkGate } from './work-gate.js';
 
-/** Lets a flood, and then one request of an operator, arrive within one turn of the event loop. */
-async function arrive(count: number, { turnMs, waitedMs }: { readonly turnMs: number; readonly waitedMs: number }) {
+/** Refuses a flood whose tokens were not accepted, and then one request of an operator, in one turn of the event loop. */
+async function refuse(turnMs: number) {
   let nowMs = 0;
   const clock = Object.assign(new SimClock(), { monotonic: () => nowMs });
   const limits = { concurrent: 32, queued: 100, maxWaitMs: 3_000 };
   const gate = new WorkGate(limits, { clock, logger: silentLogger, metrics: noMetrics }, clock);
   const order: string[] = [];
-  const send = async (token: string) => {
-    const intake = gate.awaitIntake({ method: 'PUT', token: new Secret(token), forwardedFor: '10.0.0.1' } as ApiCall);
+  const send = async (account?: string) => {
+    const slice = gate.awaitRefusal(account);
     nowMs = turnMs;
-    if (intake === undefined) return void order.push('at once');
-    await intake.then(
-      () => order.push(token),
-      () => order.push('refused'),
-    );
+    if (slice === undefined) order.push('at once');
+    else await slice.then(() => order.push(account ?? 'flood'));
   };
-  const sent = [...Array.from({ length: count }, () => send('flood')), send('operator')];
-  nowMs += waitedMs;
-  await Promise.all(sent);
-  return { order, count: (outcome: string) => order.filter((each) => each === outcome).length, gate };
+  await Promise.all([...Array.from({ length: 500 }, () => send()), send('operator')]);
+  return order;
 }
 
-test('reads all requests of a short turn at once', async () => {
-  expect((await arrive(500, { turnMs: 10, waitedMs: 0 })).count('at once')).toBe(501);
+test('sends all errors of a short turn at once', async () => {
+  expect(new Set(await refuse(10))).toEqual(new Set(['at once']));
 });
 
-test('reads only some requests of a long turn, and then each token in turn', async () => {
-  const { order, count } = await arrive(500, { turnMs: 30, waitedMs: 0 });
-  expect([count('at once'), order.indexOf('operator'), count('refused')]).toEqual([64, 65, 0]);
-});
-
-test('refuses what has waited long, while its token has a full queue behind it', async () => {
-  const { count, gate } = await arrive(564, { turnMs: 30, waitedMs: 3_001 });
-  expect([count('refused'), count('flood'), count('operator')]).toEqual([400, 100, 1]);
-  expect(gate.refusals.message).toContain('(400) came from address:10.0.0.1');
+test('defers the errors of a long turn, and then serves each account in turn', async () => {
+  const order = await refuse(30);
+  expect([order.slice(0, 4), order.length]).toEqual([['at once', 'flood', 'operator', 'flood'], 501]);
 });

@@ -162,6 +162,13 @@ describe('a flood', () => {
     expect(server.reported).toHaveLength(server.of('a', 'refused').length);
   });
 
+  test('is refused within a second if it fills the queue that fast', async () => {
+    const server = new Server();
+    server.flood('a', 20);
+    await server.clock.advance(1_000);
+    expect(server.of('a', 'refused').length).toBeGreaterThan(0);
+  });
+
   test('is refused before the queue is full, once its callers give up', async () => {
     const server = new Server({ queued: 100_000 });
     server.flood('a', 20, 5_000);

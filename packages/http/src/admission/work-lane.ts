@@ -21,8 +21,8 @@ export interface WorkLaneDeps {
   readonly limits: () => WorkLimits;
   /** Whether requests have used up their time in this turn of the event loop. */
   readonly isTurnOver: () => boolean;
-  /** Resolves when there is time to start or refuse one request. */
-  readonly nextSlice: (lane: 'queued' | 'refusal') => Promise<void>;
+  /** Resolves when there is time to start one request. */
+  readonly nextSlice: () => Promise<void>;
   /** Starts a measurement. The returned function gives the utilization of the event loop since then, from 0 to 1. */
   readonly measureLoad: () => () => number;
   readonly onRefusal: (sender: Sender) => void;
@@ -55,7 +55,7 @@ const FLOODING_FRACTIONS = { read: 1 / 8, write: 1 / 4 };
 /** While requests wait, the lane checks their age and measures the load at this interval. */
 const SWEEP_MS = 250;
 /** Shared, because creating an error takes longer than the rest of a refusal. */
-export const BUSY: Error = apiError('SERVER_BUSY');
+const BUSY: Error = apiError('SERVER_BUSY');
 
 /**
  * Admits either the reads or the writes of a server. Requests are refused only once their sender floods the server.
@@ -133,9 +133,11 @@ export class WorkLane {
   #mustRefuse(sender: Sender, nowMs: number): boolean {
     const { queued, maxWaitMs } = this.#deps.limits();
     const waitedMs = nowMs - (this.#queue.oldestOf(sender)?.sinceMs ?? nowMs);
-    const isFull = waitedMs > maxWaitMs && this.waitingOf(sender) + this.#floods.heldBackOf(sender) >= queued;
+    const hasWaitedLong = waitedMs > maxWaitMs * LONG_WAIT_FRACTION;
+    // Each waiting request holds a connection, so a fast flood must be recognized before it has opened thousands.
+    const isFull = hasWaitedLong && this.waitingOf(sender) + this.#floods.heldBackOf(sender) >= queued;
     if (isFull || this.#floods.hasManyAbandoned(sender)) this.noteFlood(sender);
-    return waitedMs > maxWaitMs * LONG_WAIT_FRACTION && this.isFlooding(sender);
+    return hasWaitedLong && this.isFlooding(sender);
   }
 
   #refusal(sender: Sender): Error {
@@ -149,7 +151,7 @@ export class WorkLane {
     if (this.#isAdmitting) return;
     this.#isAdmitting = true;
     while (this.#next() !== undefined) {
-      await this.#deps.nextSlice('queued');
+      await this.#deps.nextSlice();
       let work = this.#next();
       while (work !== undefined && this.#dropIfAbandoned(work)) work = this.#next();
       if (work === undefined) break;
@@ -174,10 +176,7 @@ export class WorkLane {
 
   #endWait(work: Work, refusal?: Error): void {
     this.#queue.remove(work);
-    // Refusals are spread over time slices. A thousand in one turn could cost this server, or the follower that passes
-    // them on, its lease.
-    if (refusal === undefined) work.wake?.();
-    else void this.#deps.nextSlice('refusal').then(() => work.wake?.(refusal));
+    work.wake?.(refusal);
     if (this.#queue.waiting > 0) return;
     this.#floods.resetCounts();
     this.#isIdle = false;

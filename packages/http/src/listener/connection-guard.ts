@@ -70,6 +70,13 @@ export class ConnectionGuard {
     return [...this.#connections].filter(([, { open }]) => open.length > 0).map(([socket]) => socket);
   }
 
+  /** The connections that wait for their next request. */
+  *idleSockets(): Iterable<Socket> {
+    for (const [socket, { open, isExclusive, unfinished }] of this.#connections) {
+      if (isExclusive && open.length === 0 && unfinished === undefined) yield socket;
+    }
+  }
+
   /**
    * Calls `handle` once the earlier responses of the connection have been sent. Node.js would run pipelined requests at
    * once, buffer their responses, and not tell them of a disconnect.

@@ -24,6 +24,7 @@ import { ConnectionMistakes } from './connection-mistakes.js';
 import { PortCopies } from './port-copies.js';
 import { rawResponse } from './raw-reply.js';
 import { rawSocket } from './raw-socket.js';
+import { ReadBrake } from './read-brake.js';
 import { loadTlsOptions, type TlsSettings } from './tls-settings.js';
 
 export interface HttpListenerOptions {
@@ -82,6 +83,7 @@ export class HttpListener implements Startable {
   readonly #copies: PortCopies[] = [];
   readonly #sockets = new Set<Socket>();
   readonly #guard: ConnectionGuard;
+  readonly #brake: ReadBrake;
   readonly #handshakes = new Map<Socket, Timer>();
   #protocol: HttpServer | HttpsServer | undefined;
   #tls: TlsOptions | undefined;
@@ -92,6 +94,7 @@ export class HttpListener implements Startable {
     this.#limiter = new ConnectionLimiter({ limit: options.maxConnectionsPerClient }, deps);
     this.#total = new FairQuota({ total: options.maxConnections ?? Number.POSITIVE_INFINITY });
     this.#guard = new ConnectionGuard(deps);
+    this.#brake = new ReadBrake({ clock: deps.clock, idleSockets: () => this.#guard.idleSockets() });
     this.#mistakes = new ConnectionMistakes(deps);
   }
 
@@ -272,9 +275,10 @@ export class HttpListener implements Startable {
     if (server instanceof HttpsServer && tls?.requestCert === true) allowPartialChains(server);
     // Node.js silently drops further headers, so one more is kept to detect them.
     server.maxHeadersCount = MAX_HEADERS + 1;
-    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) =>
-      this.#guard.setExclusive(socket, true),
-    );
+    server.on(tls === undefined ? 'connection' : 'secureConnection', (socket: Socket) => {
+      this.#guard.setExclusive(socket, true);
+      socket.on('end', this.#brake.noteRead).on('error', this.#brake.noteRead);
+    });
     if (tls?.requestCert === true)
       server.on('secureConnection', (socket: TLSSocket) => this.#deps.onClientCertificate?.(socket));
     server.on('upgrade', (request: IncomingMessage, socket: Duplex, head: Buffer) => {
@@ -302,6 +306,7 @@ export class HttpListener implements Startable {
       response.writeHead(431, { 'Content-Type': 'text/plain; charset=utf-8', Connection: 'close' });
       response.end(`too many request headers: the limit is ${MAX_HEADERS}`);
     });
+    this.#brake.noteRead();
   }
 
   /** Closes the connection if a reply is being sent, because an error reply would end up in the middle of it. */

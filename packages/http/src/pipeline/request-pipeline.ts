@@ -100,10 +100,10 @@ export class RequestPipeline {
       if (!('then' in reply)) return finish(scope, reply);
       return reply.then(
         (settled) => finish(scope, settled),
-        (error: unknown) => finish(scope, this.fail(error, call, route)),
+        (error: unknown) => this.#finishFailed(scope, this.fail(error, call, route), route),
       );
     } catch (error) {
-      return finish(scope, this.fail(error, call, route));
+      return this.#finishFailed(scope, this.fail(error, call, route), route);
     }
   }
 
@@ -126,6 +126,13 @@ export class RequestPipeline {
     return this.#errors.replyTo((call && this.#deps.admission?.explain(cause)) ?? cause, call, route);
   }
 
+  #finishFailed(scope: RequestScope, failure: Reply, route: AnyHttpRoute | undefined): Reply | Promise<Reply> {
+    const { work } = this.#deps;
+    const reply = finish(scope, failure);
+    if (work === undefined || route === undefined || !Turn.isNeeded(work, route)) return reply;
+    return work.awaitRefusal(scope.turn?.account)?.then(() => reply) ?? reply;
+  }
+
   #runSteps(call: ApiCall, match: PathMatch, query: Query, scope: RequestScope): Reply | Promise<Reply> {
     const route = this.#checkMethodAndRole(match, call, query);
     const { configurableParameter: name } = route;
@@ -139,10 +146,7 @@ export class RequestPipeline {
       whenReady(this.#parseAndAuthorize(route, call, { path: match.parameters, query }, scope), (authorized) =>
         this.#chooseAgent(authorized),
       );
-    const { admission, work } = this.#deps;
-    const intake = work !== undefined && Turn.isNeeded(work, route) ? work.awaitIntake(call) : undefined;
-    const admit = (): Reply | Promise<Reply> => admission?.admit(route)?.then(proceed) ?? proceed();
-    return intake?.then(admit) ?? admit();
+    return this.#deps.admission?.admit(route)?.then(proceed) ?? proceed();
   }
 
   /** Step 1. @throws INVALID_METHOD, or the error of a route whose role this agent lacks */

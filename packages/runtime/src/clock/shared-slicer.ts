@@ -6,12 +6,11 @@ import { SystemClock } from './system-clock.js';
 /**
  * Waiting work is queued in lanes, which get equal time. Thus, neither small replies (`short`), event streams (`live`),
  * requests that have yet to start (`queued`) nor the calls of nodes (`rpc`) wait for a thousand large lists (`long`).
- * Five lanes get extra time, which also slows down whatever outruns them: `rpc`, because those calls time out; `late`,
+ * Four lanes get extra time, which also slows down whatever outruns them: `rpc`, because those calls time out; `late`,
  * because that work fails if it falls further behind; `handshake`, because a TLS handshake may belong to a health
- * probe; `intake`, because a flood is only recognized once its requests have been read; and `refusal`, because the
- * callers of a flood would give up before they are refused.
+ * probe; and `refusal`, because the callers of a flood would give up before they are refused.
  */
-export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake' | 'intake' | 'refusal';
+export type SliceLane = 'short' | 'long' | 'live' | 'late' | 'rpc' | 'queued' | 'handshake' | 'refusal';
 
 export interface SliceOptions {
   /** Read only once the work has turned out to be long, so it may be a getter that creates the signal. */
@@ -36,7 +35,6 @@ const EXTRA_MS = [
   ['rpc', 24],
   ['late', 32],
   ['handshake', 24],
-  ['intake', 24],
   ['refusal', 48],
 ] as const;
 const SLICE_MS = 1;
@@ -63,7 +61,6 @@ export class SharedSlicer {
     late: { waiting: new Map(), spentMs: 0 },
     queued: { waiting: new Map(), spentMs: 0 },
     handshake: { waiting: new Map(), spentMs: 0 },
-    intake: { waiting: new Map(), spentMs: 0 },
     refusal: { waiting: new Map(), spentMs: 0 },
   };
   /** The queues, beginning with those that had the least time in the last turn. */
