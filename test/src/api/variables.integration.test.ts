@@ -257,6 +257,17 @@ describe('a lock', () => {
     expect((await lock('x/lock', {})).Items).toEqual({ k: 'w' });
   });
 
+  test('is hidden from the lists and filters of all but management tokens', async () => {
+    const { Lock } = await lock('l/held', { Items: { k: 'v' }, Lock: { TTL: '20s' } });
+    const filter = `&filter=${encodeURIComponent(`VariableMetadata.Lock.ID == "${Lock?.ID}"`)}`;
+    const showsLock = async (query: string, token: string) =>
+      (await send('GET', `/v1/vars?prefix=l/held${query}`, undefined, token)).text.includes(
+        query ? 'l/held' : '"Lock"',
+      );
+    expect([await showsLock('', 'root'), await showsLock(filter, 'root')]).toEqual([true, true]);
+    expect([await showsLock('', 'user'), await showsLock(filter, 'user')]).toEqual([false, false]);
+  });
+
   test.each([
     [400, 'multiple lock operations', 'l?lock-acquire&lock-renew', {}],
     [400, "CAS can't be used with lock operations", 'l?lock-acquire&cas=1', {}],

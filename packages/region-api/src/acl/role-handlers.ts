@@ -3,7 +3,10 @@ import { apiError, empty, json, type ApiRequest, type Reply, type RouteHandlers 
 import { ownRoleIds, roleByName, type AclRoles, type StateReads } from '@steppe/region/internal';
 import type { StateReader, WatchTarget } from '@steppe/state';
 import { ACL_ROLES } from '@steppe/state/internal';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 import { hashParameter } from '../shared/hash-parameter.js';
+import { jsonList } from '../shared/list-reply.js';
+import { rowsWhere, shownAs } from '../shared/listing.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { readRows } from '../shared/scheduling-reads.js';
 import { resolveKnownCaller } from './callers.js';
@@ -16,6 +19,8 @@ interface RoleHandlersDeps {
   readonly reads: StateReads;
   readonly roles: AclRoles;
 }
+
+const LISTED = ROW_TEXTS.cached(encodeAclRole);
 
 export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContracts>> {
   readonly #deps: RoleHandlersDeps;
@@ -30,8 +35,8 @@ export class RoleHandlers implements RouteHandlers<ReturnType<typeof roleContrac
     const read = await readRows(this.#deps.reads, request, [{ table: ACL_ROLES, prefix }]);
     const caller = await resolveKnownCaller(request);
     const own = caller.acl.isManagement() ? undefined : ownRoleIds(caller);
-    const roles = Array.from(read.value.range(ACL_ROLES, { prefix }));
-    return json(roles.filter(({ id }) => own?.has(id) !== false).map(encodeAclRole), readHeaders(read));
+    const roles = rowsWhere(read.value.range(ACL_ROLES, { prefix }), ({ id }) => own?.has(id) !== false);
+    return jsonList(request, read, shownAs(roles, LISTED));
   }
 
   readRole(request: ApiRequest): Promise<Reply> {

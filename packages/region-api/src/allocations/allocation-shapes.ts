@@ -8,7 +8,7 @@ import {
 } from '@steppe/domain/internal';
 import { allocationProblem, jobOfAllocation } from '@steppe/region/internal';
 import type { StateReader } from '@steppe/state';
-import { ROW_TEXTS, type CachedItem } from '../shared/cached-view.js';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 import { encodeProblem, NOT_IN_STUB } from './schemas.js';
 
 /** Fields of a list entry, in the order of the reply. */
@@ -50,15 +50,8 @@ export function encodeAllocationStub(allocation: Allocation, { taskStates, resou
   return taskStates ? Object.assign(stub, problemField(allocation)) : stub;
 }
 
-const STUB_VIEWS = new Map<string, (allocation: Allocation) => CachedItem>();
-
 /** Shows allocations as the items of a list, whose JSON is cached. */
-export function allocationStubView({ taskStates, resources }: StubOptions): (allocation: Allocation) => CachedItem {
-  const key = `${taskStates} ${resources}`;
-  const view = STUB_VIEWS.get(key) ?? ROW_TEXTS.cached((row) => encodeAllocationStub(row, { taskStates, resources }));
-  STUB_VIEWS.set(key, view);
-  return view;
-}
+export const allocationStubView = ROW_TEXTS.cachedByFlags(encodeAllocationStub);
 
 /** Encodes the fields of an allocation that a filter refers to, and those that Steppe never sets. */
 export function encodeForFilter(reader: StateReader, allocation: Allocation, fields: ReadonlySet<string>): object {

@@ -8,7 +8,7 @@ import { JOBS, type StateSnapshot } from '@steppe/state';
 import { NODE_POOLS, NODES } from '@steppe/state/internal';
 import { jobStub } from '../jobs/job-shapes.js';
 import { jobListTargets } from '../jobs/job-targets.js';
-import { nodeStub, type NodeStubOptions } from '../nodes/node-stub.js';
+import { nodeStubView, type NodeStubOptions } from '../nodes/node-stub.js';
 import type { HandlersOf } from '../resource.js';
 import { filterRows } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
@@ -92,11 +92,7 @@ export class NodePoolHandlers implements HandlersOf<typeof NODE_POOLS_API> {
     const read = await readRows(this.#deps.reads, request, [existenceOf(NODE_POOLS, name), members]);
     poolIn(read.value, request);
     const nodes = rowsWhere(read.value.range(NODES), isInPool);
-    return jsonList(
-      request,
-      read,
-      shownAs(nodes, (node) => nodeStub(node, request.parameters)),
-    );
+    return jsonList(request, read, shownAs(nodes, nodeStubView(request.parameters)));
   }
 
   async #upsert(request: ApiRequest, name: string | undefined): Promise<Reply> {

@@ -32,7 +32,7 @@ import { readRows } from '../shared/scheduling-reads.js';
 import { LIST_VARIABLE } from '../variables/contract.js';
 import type { NODES_API } from './contract.js';
 import { EncodedJobs } from './encoded-jobs.js';
-import { nodeStub, type NodeStubOptions } from './node-stub.js';
+import { nodeStubView, type NodeStubOptions } from './node-stub.js';
 import { DRAIN_BODY, ELIGIBILITY_BODY, INTRODUCTION_BODY } from './requests.js';
 import { encodeNodeChange, encodeNodeEviction } from './schemas.js';
 
@@ -64,7 +64,7 @@ export class NodeHandlers implements HandlersOf<typeof NODES_API> {
     const list = listQuery(common.prefix === '' ? common : { ...common, prefix: common.prefix.toLowerCase() });
     const read = await this.#deps.view.nodes(list, blockingReadOptions(request));
     const source = { read, version: read.value, parameters: [parameters.os, parameters.resources] };
-    return listReply(this.#lists, request, source, () => shownAs(read.value, (node) => nodeStub(node, parameters)));
+    return listReply(this.#lists, request, source, () => shownAs(read.value, nodeStubView(parameters)));
   }
 
   async count(request: ApiRequest): Promise<Reply> {

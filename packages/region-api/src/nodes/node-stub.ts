@@ -1,6 +1,7 @@
 import { encodeNodeResources, encodeNodeStub, type Node } from '@steppe/domain';
 import type { Query } from '@steppe/http';
 import { parseGoBool } from '@steppe/values';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 
 export interface NodeStubOptions {
   /** Includes the name of the operating system. */
@@ -13,8 +14,10 @@ export const nodeStubOptions = (query: Query): NodeStubOptions => ({
   resources: parseGoBool(query.get('resources')) ?? false,
 });
 
-/** Encodes a node for lists. */
-export function nodeStub(node: Node, { os, resources }: NodeStubOptions): object {
+/** Shows nodes as the items of a list, whose JSON is cached. */
+export const nodeStubView = ROW_TEXTS.cachedByFlags(nodeStub);
+
+function nodeStub(node: Node, { os, resources }: NodeStubOptions): object {
   // The stub is a new object, so it need not be copied.
   return Object.assign(
     encodeNodeStub(node),

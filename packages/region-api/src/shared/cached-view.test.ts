@@ -21,6 +21,16 @@ test('encodes a row once for each view, and its successor again', () => {
   expect(new JsonWriter({ pretty: true }).item(view(row))).toBe('{\n        "n": 1\n    }');
 });
 
+test('keeps a text for each combination of flags', () => {
+  const { viewed, texts } = fixture(1_000);
+  const viewOf = texts.cachedByFlags(
+    ({ n }: { n: number }, { twice }: { twice: boolean }) => viewed.push(n) && (twice ? 2 * n : n),
+  );
+  const row = { n: 3 };
+  expect([false, true, false, true].map((twice) => COMPACT.item(viewOf({ twice })(row)))).toEqual(['3', '6', '3', '6']);
+  expect(viewed).toHaveLength(2);
+});
+
 test('keeps the first rows of a list that does not fit, and makes room later', async () => {
   const { clock, viewed, list } = fixture(14);
   const rows = [{ n: 1 }, { n: 2 }, { n: 3 }];

@@ -47,6 +47,19 @@ export class RowTexts {
       );
   }
 
+  /** Like {@link cached}, for a view that also depends on a few flags. */
+  cachedByFlags<Row extends object, Flags extends Readonly<Record<keyof Flags, boolean>>>(
+    view: (row: Row, flags: Flags) => unknown,
+  ): (flags: Flags) => (row: Row) => CachedItem {
+    const views = new Map<string, (row: Row) => CachedItem>();
+    return (flags) => {
+      const key = JSON.stringify(flags);
+      const shown = views.get(key) ?? this.cached((row: Row) => view(row, flags));
+      views.set(key, shown);
+      return shown;
+    };
+  }
+
   #add<Row extends object>(view: View<Row>, row: Row): string {
     const text = encodeJson(view(row));
     if (this.#length + text.length > this.#maxLength) {

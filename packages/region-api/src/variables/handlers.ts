@@ -15,6 +15,7 @@ import type { WatchTarget } from '@steppe/state';
 import { listSteps, variableKey, VARIABLES, type VariableRow } from '@steppe/state/internal';
 import { encodeJson } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
+import { ROW_TEXTS } from '../shared/cached-view.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs } from '../shared/listing.js';
 import { MANAGE } from '../shared/permissions.js';
@@ -40,6 +41,10 @@ interface VariableHandlersDeps {
   readonly locks: VariableLocks;
 }
 
+const listedView = ROW_TEXTS.cachedByFlags((row: VariableRow, { maySeeLocks }: { readonly maySeeLocks: boolean }) =>
+  encodeVariable({ ...variableMetadata(row), lock: maySeeLocks ? row.lock : undefined }),
+);
+
 export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
   readonly #deps: VariableHandlersDeps;
 
@@ -60,21 +65,22 @@ export class VariableHandlers implements HandlersOf<typeof VARIABLES_API> {
         ? inAnyNamespace(common.prefix)
         : listed(VARIABLES, namespace, common.prefix === '' ? '' : prefix);
     const read = await readRows(this.#deps.reads, request, [target]);
+    const redact = lockFilter(request, acl);
     const page = listSteps(
       read.value,
       VARIABLES,
       { ...listQuery(common), prefix },
       {
         where: (row) => hasPrefix(row) && mayList({ namespace: row.namespace, path: row.path, claim: workload }),
-        view: (row) => {
-          const metadata = encodeVariable(variableMetadata(row));
+        view: (row, fields) => {
+          // A filter could otherwise guess the ID of a lock, one character at a time.
+          const metadata = encodeVariable(redact(variableMetadata(row)));
           // Nomad's filters have to name the fields in this way.
-          return { ...metadata, VariableMetadata: metadata };
+          return fields.has('VariableMetadata') ? { ...metadata, VariableMetadata: metadata } : metadata;
         },
       },
     );
-    const redact = lockFilter(request, acl);
-    const shown = shownAs(page, (row) => encodeVariable(redact(variableMetadata(row))));
+    const shown = shownAs(page, listedView({ maySeeLocks: MANAGE.predicate(request, acl)() }));
     const reply = await jsonList(request, read, shown);
     if (workload === undefined || common.prefix === '' || namespace === '*') return reply;
     // Only the permissions decide, because the header must not reveal that hidden variables exist.

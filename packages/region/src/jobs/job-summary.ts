@@ -36,17 +36,22 @@ export function groupSummaries(reader: StateReader, job: Job): Readonly<Record<s
     groups.set(taskGroup, group);
     group[field] = count;
   }
-  // The evaluation that placed the rest may have been collected before the one that could not.
-  const [open] = (['blocked', 'pending'] as const).flatMap(
-    (status) => waitingEvaluations(reader, job, status).next().value ?? [],
-  );
-  const isOver = open === undefined && (job.type === 'service' || job.type === 'batch');
-  const queued = job.stop || isOver ? {} : (newest?.queuedAllocations ?? {});
-  for (const [name, count] of Object.entries(queued)) {
+  const unplaced = Object.entries(newest?.queuedAllocations ?? {}).filter(([, count]) => count > 0);
+  const queued = unplaced.length > 0 && mayStillPlace(reader, job) ? unplaced : [];
+  for (const [name, count] of queued) {
     const group = groups.get(name);
     if (group !== undefined) group.Queued = count;
   }
   return Object.fromEntries(groups);
+}
+
+function mayStillPlace(reader: StateReader, job: Job): boolean {
+  if (job.stop) return false;
+  if (job.type !== 'service' && job.type !== 'batch') return true;
+  // The evaluation that placed the rest may have been collected before the one that could not.
+  return (['blocked', 'pending'] as const).some(
+    (status) => waitingEvaluations(reader, job, status).next().done !== true,
+  );
 }
 
 const zeroCounts = (): GroupSummary => ({
