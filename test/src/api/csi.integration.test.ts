@@ -262,6 +262,15 @@ test.each([
   expect(passed.join(' ')).toBe(admitted);
 });
 
+test('a filter on what the list of volumes lacks needs the permission to read them', async () => {
+  await create('filtered');
+  const status = async (filter: string, token: string) =>
+    (await send(`GET volumes?type=csi&filter=${filter}`, undefined, token)).status;
+  const guess = 'Context.server=="a"';
+  expect([await status(guess, 'read'), await status(guess, 'list')]).toEqual([200, 403]);
+  expect(await status('PluginID=="disks"', 'list')).toBe(200);
+});
+
 test('the namespace of each volume in a request is checked', async () => {
   expect((await send('PUT volume/csi/a', { Volumes: [{}, { Namespace: 'team' }] }, 'admin')).status).toBe(403);
 });

@@ -93,6 +93,14 @@ test('gives reasons only to readers of the job', async () => {
   expect(await ids(`filter=${encodeURIComponent('Reason contains "Port"')}`, 'lister')).toEqual([]);
 });
 
+test('a filter on what the list of jobs lacks needs the permission to read jobs', async () => {
+  const status = async (filter: string, token: string) =>
+    (await agent.request(`/v1/jobs?filter=${encodeURIComponent(filter)}`, { token })).status;
+  const guess = 'any TaskGroups as group { any group.Tasks as task { task.Env.PASSWORD matches "^a" } }';
+  expect([await status(guess, 'author'), await status(guess, 'lister')]).toEqual([200, 403]);
+  expect(await status('Status == "running" and Meta.team is nil', 'lister')).toBe(200);
+});
+
 test('causes name other jobs and the values of nodes only to their readers', async () => {
   for (const job of ['clash', 'picky']) {
     const path = `/v1/job/${job}/evaluations`;

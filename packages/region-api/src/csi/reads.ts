@@ -28,7 +28,7 @@ import {
   type CsiVolumeRow,
 } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { filterRows } from '../shared/filter-rows.js';
+import { filterRows, requireListedFields } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs, type Page } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
@@ -36,9 +36,9 @@ import { readHeaders } from '../shared/read-headers.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 import { unimplementedError } from '../unimplemented/errors.js';
-import { LIST_CSI_VOLUMES } from '../volumes/contract.js';
+import { LIST_CSI_VOLUMES, READ_CSI_VOLUMES } from '../volumes/contract.js';
 import { volumeError } from '../volumes/errors.js';
-import { encodePlugin, encodePluginStub, encodeVolume, encodeVolumeStub } from './schemas.js';
+import { CSI_VOLUME_STUB, encodePlugin, encodePluginStub, encodeVolume, encodeVolumeStub } from './schemas.js';
 
 const PLUGIN_NODES: WatchTarget<Node> = {
   table: NODES,
@@ -97,6 +97,7 @@ export async function listVolumes(reads: StateReads, request: ApiRequest): Promi
     ];
   });
   const isVisible = await resolveVisibleNamespaces(request, LIST_CSI_VOLUMES);
+  const mayRead = READ_CSI_VOLUMES.predicate(request, await request.permissions());
   const statusOf = csiVolumeViewer(read.value);
   const stub = (volume: CsiVolumeRow) => encodeVolumeStub(statusOf(volume));
   const page = listSteps(
@@ -109,11 +110,13 @@ export async function listVolumes(reads: StateReads, request: ApiRequest): Promi
         volume.id.startsWith(common.prefix) &&
         (pluginId === '' || volume.pluginId === pluginId) &&
         (nodeId === '' || isOnNode(read.value, volume, nodeId)),
-      // A search by name does not need the claims and the plugin of every volume.
-      view: (volume, fields) =>
-        [...fields].every((field) => field === 'ID' || field === 'Name')
+      view: (volume, fields) => {
+        if (!mayRead(volume.namespace)) requireListedFields(fields, CSI_VOLUME_STUB);
+        // A search by name does not need the claims and the plugin of every volume.
+        return [...fields].every((field) => field === 'ID' || field === 'Name')
           ? { ID: volume.id, Name: volume.name }
-          : { ...encodeVolume(statusOf(volume)), ...stub(volume) },
+          : { ...encodeVolume(statusOf(volume)), ...stub(volume) };
+      },
     },
   );
   return jsonList(request, read, shownAs(page, stub));

@@ -1,7 +1,13 @@
 import { apiError, defineContract } from '@steppe/http';
-import { flagParameter, inRequestedNamespace, inSomeNamespace, namespacePermission } from '@steppe/http/internal';
+import {
+  flagParameter,
+  inRequestedNamespace,
+  inSomeNamespace,
+  namespacePermission,
+  withChecks,
+} from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, TEXT } from '@steppe/http/schema';
-import { LIST_JOBS } from '../shared/permissions.js';
+import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
 import { COMMON } from './common-contract.js';
 import { REGISTER_BODY } from './job-requests.js';
 import { JOB_COUNT, JOB_STUB, JOB_WRITTEN } from './schemas.js';
@@ -31,7 +37,10 @@ export const COLLECTION_ROUTES = {
     methods: ['GET'],
     summary: 'List jobs.',
     describes: { query: { ...NAMESPACE, meta: FLAG, ...BRIEF }, blocks: true, isPaged: true, reply: listOf(JOB_STUB) },
-    acl: inRequestedNamespace(LIST_JOBS),
+    acl: withChecks(
+      inRequestedNamespace(LIST_JOBS),
+      READ_JOBS.labeled((check) => `for a filter on fields that the list lacks ${check}`),
+    ),
     parameters: (query) => ({
       meta: flagParameter(query, 'meta'),
       brief: flagParameter(query, 'brief'),

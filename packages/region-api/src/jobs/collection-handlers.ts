@@ -1,12 +1,13 @@
 import { JOB_WIRE } from '@steppe/domain';
 import type { ApiRequest, Reply, RouteHandlers } from '@steppe/http';
-import { namespaceOf } from '@steppe/http/internal';
+import { namespaceOf, whenReady } from '@steppe/http/internal';
 import type { JobRegistry } from '@steppe/region';
 import { jobOfRow } from '@steppe/region/internal';
 import { EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
 import { ALLOCATIONS, JOB_CHILDREN, listSteps } from '@steppe/state/internal';
+import { requireListedFields } from '../shared/filter-rows.js';
 import { shownAs } from '../shared/listing.js';
-import { LIST_JOBS } from '../shared/permissions.js';
+import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
 import { TableList } from '../shared/table-list.js';
 import { REGISTER_JOB, type COLLECTION_ROUTES } from './collection-contract.js';
@@ -16,6 +17,7 @@ import { writeAsAuthor } from './job-author.js';
 import { REGISTER_BODY } from './job-requests.js';
 import { briefJobStub, jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
+import { JOB_STUB } from './schemas.js';
 
 interface CollectionHandlersDeps extends HealthDeps {
   readonly jobs: JobRegistry;
@@ -42,27 +44,33 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
   }
 
   return {
-    list: (request) => {
-      const { meta, brief, metaKeys } = request.parameters;
-      return listed.reply(request, [meta, brief, metaKeys], ({ snapshot, index, isVisible }) => {
-        const { prefix, ...list } = listQuery(request.common);
-        const named = namespaceOf(request.query);
-        const page = listSteps(
-          snapshot,
-          JOBS,
-          { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` },
-          {
-            where: ({ namespace, id }) => isVisible(namespace) && id.startsWith(prefix ?? ''),
-            view: (row, fields) => JOB_WIRE.encodeFields(jobOfRow(snapshot, row), fields),
-          },
-        );
-        return shownAs(page, (row) => {
-          const job = jobOfRow(snapshot, row);
-          const options = { withMeta: meta };
-          return brief ? briefJobStub(job, index, { ...options, metaKeys }) : jobStub(snapshot, job, index, options);
+    list: (request) =>
+      whenReady(request.permissions(), (acl) => {
+        const { meta, brief, metaKeys } = request.parameters;
+        const mayRead = READ_JOBS.predicate(request, acl);
+        const parameters = [meta, brief, metaKeys, request.common.filter === '' ? undefined : acl];
+        return listed.reply(request, parameters, ({ snapshot, index, isVisible }) => {
+          const { prefix, ...list } = listQuery(request.common);
+          const named = namespaceOf(request.query);
+          const page = listSteps(
+            snapshot,
+            JOBS,
+            { ...list, prefix: named === '*' ? '' : `${named}/${prefix}` },
+            {
+              where: ({ namespace, id }) => isVisible(namespace) && id.startsWith(prefix ?? ''),
+              view: (row, fields) => {
+                if (!mayRead(row.namespace)) requireListedFields(fields, JOB_STUB);
+                return JOB_WIRE.encodeFields(jobOfRow(snapshot, row), fields);
+              },
+            },
+          );
+          return shownAs(page, (row) => {
+            const job = jobOfRow(snapshot, row);
+            const options = { withMeta: meta };
+            return brief ? briefJobStub(job, index, { ...options, metaKeys }) : jobStub(snapshot, job, index, options);
+          });
         });
-      });
-    },
+      }),
 
     count: countHandler(deps),
     register,

@@ -1,3 +1,5 @@
+import type { JsonSchema } from '@steppe/http/schema';
+import { regionError } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import { compileFilter } from '@steppe/state';
 
@@ -18,4 +20,13 @@ export function* filterRows<Row>(
     if (filter.matches(view(row))) kept.push(row);
   }
   return kept;
+}
+
+/**
+ * Refuses a filter on other fields than those of a list's items. With it, a caller that may only list could guess
+ * their values, such as a password in the environment of a task.
+ * @throws PERMISSION_DENIED
+ */
+export function requireListedFields(fields: ReadonlySet<string>, { properties = {} }: JsonSchema): void {
+  for (const field of fields) if (!Object.hasOwn(properties, field)) throw regionError('PERMISSION_DENIED');
 }

@@ -26,6 +26,7 @@ export const LIST_CSI_VOLUMES = namespacePermission(
   'csi-mount-volume',
   'list-jobs',
 );
+export const READ_CSI_VOLUMES = namespacePermission('namespace', 'csi-read-volume', 'csi-mount-volume', 'read-job');
 export const READ_VOLUMES = namespacePermission('namespace', 'host-volume-read');
 export const DELETE_CLAIM = namespacePermission('namespace of the claim', 'host-volume-delete');
 export const WRITE_VOLUME = {
@@ -60,6 +61,7 @@ export const VOLUMES_API = defineResource({
       },
       acl: checkedLater(
         LIST_CSI_VOLUMES.labeled((check) => `with type=csi ${check}`),
+        READ_CSI_VOLUMES.labeled((check) => `for a filter on fields that the list lacks ${check}`),
         READ_VOLUMES.labeled((check) => `with type=host ${check}`),
       ),
     }),
