@@ -6,19 +6,29 @@ import type { CliIo } from '../shared/cli-io.js';
 import { copyFrames } from './frame-copy.js';
 import { startPosition, Tail } from './tail.js';
 
+interface Range {
+  readonly origin: string;
+  readonly offset: number;
+  readonly follow: string;
+}
+
 /** Prints the last lines of a file through a fake agent. The file then grows by `later`. */
 async function tail(file: string, n: number, { frameBytes = 65_536, later = '', follow = 'false' } = {}) {
   const [content, printed] = [Buffer.from(file), [] as Uint8Array[]];
   let readBytes = 0;
-  async function* frames(offset: number) {
-    for (let at = Math.max(0, content.length - offset); at < content.length; at += frameBytes) {
+  async function* frames({ origin, offset, follow: follows }: Range) {
+    for (
+      let at = origin === 'end' ? Math.max(0, content.length - offset) : offset;
+      at < content.length;
+      at += frameBytes
+    ) {
       const data = content.subarray(at, at + frameBytes);
       readBytes += data.length;
       yield encodeFrame({ data, fileEvent: '', offset: 0 });
     }
-    if (later !== '') yield encodeFrame({ data: Buffer.from(later), fileEvent: '', offset: 0 });
+    if (later !== '' && follows === follow) yield encodeFrame({ data: Buffer.from(later), fileEvent: '', offset: 0 });
   }
-  const client = { download: async (_: string, { offset }: { offset: number }) => ({ body: frames(offset) }) };
+  const client = { download: async (_: string, range: Range) => ({ body: frames(range) }) };
   const io = { writeOut: (bytes: Uint8Array) => printed.push(bytes), written: async () => undefined };
   const start = startPosition({ n });
   const copy = { path: '', query: { follow }, start, signal: new AbortController().signal };
@@ -49,6 +59,16 @@ test.each([
   ['false', 'old\n'],
 ])('with follow=%s, the tail of a busy task is %j', async (follow, expected) => {
   expect((await tail('old\n'.repeat(1_000), 1, { later: 'a\nb\nc\n', follow })).text).toBe(expected);
+});
+
+test.each([
+  ['', 0],
+  ['', 1],
+  ['x', 0],
+  ['old\n', 0],
+])('following %j with -n %i prints all that is written later', async (file, n) => {
+  const later = 'line\n'.repeat(100);
+  expect((await tail(file, n, { later, follow: 'true' })).text).toBe(later);
 });
 
 test('says when the lines exceed the limit', () => {

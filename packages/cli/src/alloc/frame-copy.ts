@@ -2,9 +2,8 @@ import { UnexpectedResponse, type ApiClient, type RequestParameters } from '@ste
 import { FrameReader } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
-import { buffer } from 'node:stream/consumers';
 import type { CliIo } from '../shared/cli-io.js';
-import { Tail, TAIL_IS_CUT, type StartPosition } from './tail.js';
+import { Tail, TAIL_IS_CUT, WHOLE_FILE, type StartPosition } from './tail.js';
 
 /** A file that is shorter than its tail counts as complete when nothing has arrived for this long. */
 const QUIET_MS = 250;
@@ -24,11 +23,12 @@ interface Copy {
 
 /** Writes the content of a stream of frames until it ends or the signal aborts. */
 export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Promise<void> {
-  const { path, query, start, write = io.writeOut, ended } = copy;
+  const { path, query, write = io.writeOut, ended } = copy;
   const scope = new AbortScope({ signals: [copy.signal] });
   const { signal } = scope;
   const reader = new FrameReader();
-  let tail = start.lines === undefined ? undefined : new Tail(start.offset, start.lines);
+  let { start } = copy;
+  let tail: Tail | undefined;
   let earlier: StartPosition | undefined;
   const isFollowing = query['follow'] === 'true';
   /** Without following, a tail is all that is printed, however fast the file grows. */
@@ -47,6 +47,9 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
     for (const { data } of last.parts) write(data);
   };
   try {
+    // A stream does not tell where the old content ends, so the first output of an empty file would pass for its tail.
+    if (isFollowing && start.lines !== undefined && (await isEmpty(client, copy))) start = WHOLE_FILE;
+    if (start.lines !== undefined) tail = new Tail(start.offset, start.lines);
     const { body } = await client.download(path, { ...query, origin: start.origin, offset: start.offset }, { signal });
     awaitSilence();
     ended?.addEventListener('abort', awaitSilence, { once: true });
@@ -83,11 +86,18 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
   if (earlier !== undefined) await copyFrames(client, { ...copy, start: earlier }, io);
 }
 
+async function isEmpty(client: ApiClient, { path, query, signal }: Copy): Promise<boolean> {
+  const { body } = await client.download(path, { ...query, follow: 'false', origin: 'end', offset: 1 }, { signal });
+  const reader = new FrameReader();
+  for await (const chunk of body) if (reader.push(chunk).some(({ data }) => data.length > 0)) return false;
+  reader.end();
+  return true;
+}
+
 /** A stream ends silently when its token loses the permission; a second request gets the error. */
-async function throwIfDenied(client: ApiClient, { path, query, signal }: Copy): Promise<void> {
+async function throwIfDenied(client: ApiClient, copy: Copy): Promise<void> {
   try {
-    const { body } = await client.download(path, { ...query, follow: 'false', origin: 'end', offset: '1' }, { signal });
-    await buffer(body);
+    await isEmpty(client, copy);
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 403) throw error;
   }

@@ -19,6 +19,8 @@ export interface StartPosition {
   readonly lines: number | undefined;
 }
 
+export const WHOLE_FILE: StartPosition = { origin: 'start', offset: 0, lines: undefined };
+
 const NEWLINE = 0x0a;
 const DEFAULT_LINES = 10;
 /** The first read takes this much for each line, up to a sample that tells how long the lines are. */
@@ -43,7 +45,7 @@ export function startPosition({ tail, n, c }: FlagValues<typeof TAIL_FLAGS>): St
   // Agents send the whole newest log file for the offset 0.
   if (c === 0 || n === 0) return { origin: 'end', offset: 1, lines: 0 };
   if (c !== undefined) return { origin: 'end', offset: c, lines: undefined };
-  if (tail !== true && n === undefined) return { origin: 'start', offset: 0, lines: undefined };
+  if (tail !== true && n === undefined) return WHOLE_FILE;
   const lines = n ?? DEFAULT_LINES;
   return { origin: 'end', offset: Math.min(lines * GUESS.bytesPerLine, GUESS.maxBytes), lines };
 }
