@@ -75,6 +75,48 @@ test('the last management token stays, unless a login can create another', async
   await expect(new AuthMethods(LIMITS, region).delete('sso')).rejects.toMatchObject(refusal);
 });
 
+describe('the last lasting way to administer a region', () => {
+  const refusal = { code: 'ACL_LAST_MANAGEMENT_TOKEN' };
+  const create = async (body: object = {}): Promise<string> =>
+    (await new AclTokens(LIMITS, region).upsert(decodeAclToken({ Type: 'management', ...body }))).value.accessorId;
+  const revoke = (accessorId: string): Promise<unknown> => new AclTokens(LIMITS, region).delete(accessorId);
+  const ADMINS = { BindType: 'management', Selector: 'admins in list.groups' };
+
+  test('is not a token that will expire, which may itself be deleted', async () => {
+    const [lasting, expiring] = [await create(), await create({ ExpirationTTL: '1h' })];
+    await expect(revoke(lasting)).rejects.toMatchObject(refusal);
+    await revoke(expiring);
+  });
+
+  test('may be missing already, and then the last token that will expire stays', async () => {
+    const [first, last] = [await create({ ExpirationTTL: '1h' }), await create({ ExpirationTTL: '1h' })];
+    await revoke(first);
+    await expect(revoke(last)).rejects.toMatchObject(refusal);
+  });
+
+  test.each<[string, (ID: string) => Promise<unknown>]>([
+    ['its deletion', (ID) => new BindingRules(region).delete(ID)],
+    ['another bind type', (ID) => putRule({ ID, BindName: 'read' })],
+    ['a selector that tests an unmapped claim', (ID) => putRule({ ID, ...ADMINS, Selector: 'admins in list.teams' })],
+    ['the deletion of its method', () => new AuthMethods(LIMITS, region).delete('sso')],
+    ['the loss of the mapping that it tests', () => putConfig({ ListClaimMappings: {} })],
+  ])('can be a rule, which refuses %s until there is another', async (_, write) => {
+    const { id } = (await putRule(ADMINS)).value;
+    await create({ ExpirationTTL: '1h' });
+    await expect(write(id)).rejects.toMatchObject(refusal);
+    await putRule({ ID: id, ...ADMINS, Selector: 'owners in list.groups' });
+    await putConfig({ OIDCScopes: ['groups'] });
+    await create();
+    await write(id);
+  });
+
+  test('survives the deletion of a token and of a method at once', async () => {
+    await putRule(ADMINS);
+    const results = await Promise.allSettled([revoke(await create()), new AuthMethods(LIMITS, region).delete('sso')]);
+    expect(results.map(({ status }) => status).toSorted()).toEqual(['fulfilled', 'rejected']);
+  });
+});
+
 describe('the secrets of a method', () => {
   test('are encrypted with a root key, which stays until they are encrypted again', async () => {
     expect(storedText(region)).toContain('idp.test');
@@ -131,6 +173,7 @@ test.each([
 });
 
 test('an update keeps the fields that it omits, including Selector and Default', async () => {
+  await new AclTokens(LIMITS, region).upsert(decodeAclToken({ Type: 'management' }));
   await putMethod({ Default: true });
   expect((await putMethod({ MaxTokenTTL: '1h' })).value).toMatchObject({ isDefault: true, type: 'OIDC' });
   expect((await putMethod({ Default: false })).value).toMatchObject({ isDefault: false, maxTokenTtlNs: HOUR_NS });
@@ -324,7 +367,7 @@ describe('deleting a method', () => {
     await tokens.upsert(tokenOf('', { Name: 'OIDC-sso' }));
     await region.state.transact((tx) => {
       for (let n = 0; n < 600; n += 1)
-        tx.put(ACL_TOKENS, { ...tokenOf(`${n}`, {}), login: { method: 'sso', subject: `${n}` } });
+        tx.put(ACL_TOKENS, { ...tokenOf(`${n}`, { Type: 'client' }), login: { method: 'sso', subject: `${n}` } });
     });
     expect(await deleteAndListTokens()).toEqual(['OIDC-sso']);
   });

@@ -4,7 +4,7 @@ import type { Clock, Logger } from '@steppe/runtime';
 import type { Indexed, StateStore, StateTransaction } from '@steppe/state';
 import { ACL_TOKENS, AUTH_METHODS, BINDING_RULES } from '@steppe/state/internal';
 import { nowNs } from '../acl/acl-clock.js';
-import { requireOtherManager } from '../acl/last-manager.js';
+import { grantsManagement, requireOtherManager } from '../acl/last-manager.js';
 import { requireHash } from '../check-and-set.js';
 import { regionError } from '../errors.js';
 import { isUnreadable } from '../unreadable/unreadable-rows.js';
@@ -39,7 +39,7 @@ export class AuthMethods {
   /**
    * Adds a method, or changes the one with the same name. A new method starts without rules: those of a deleted
    * namesake were written for another provider's claims.
-   * @throws ACL_REQUEST_INVALID, CAS_CONFLICT, SIGNING_KEY_MISSING, and what a transaction throws
+   * @throws ACL_REQUEST_INVALID, ACL_LAST_MANAGEMENT_TOKEN, CAS_CONFLICT, SIGNING_KEY_MISSING, and what a transaction throws
    */
   async upsert(change: AuthMethodChange, expectedHash?: string): Promise<Written<AuthMethod>> {
     const { prepareMethod } = await import('./prepare-method.js');
@@ -50,8 +50,13 @@ export class AuthMethods {
       requireHash('auth method', tx.get(AUTH_METHODS, change.name), expectedHash);
       const method = prepareMethod(change, { reader: tx, limits: this.#limits, nowNs: nowNs(clock) });
       const deleted = deleteLeftoverRules(tx, change.name);
-      if (method !== undefined && deleted === 0) tx.put(AUTH_METHODS, sealMethod(tx, method));
-      return deleted;
+      if (method === undefined || deleted > 0) return deleted;
+      const rules = [...tx.find(BINDING_RULES, 'method', method.name)].filter(
+        (rule) => !grantsManagement(rule, method),
+      );
+      requireOtherManager(tx, { rules }, nowNs(clock));
+      tx.put(AUTH_METHODS, sealMethod(tx, method));
+      return 0;
     };
     let leftovers = 0;
     let result = await state.transact(write);
@@ -74,11 +79,11 @@ export class AuthMethods {
    * @throws ACL_AUTH_METHOD_GONE, ACL_LAST_MANAGEMENT_TOKEN
    */
   async delete(name: string): Promise<Indexed<void>> {
-    // The deletion takes several transactions, so it is refused before the first.
-    const snapshot = this.#deps.state.snapshot();
-    const tokens = [...snapshot.find(ACL_TOKENS, 'method', name)];
-    requireOtherManager(snapshot, { tokens, authMethod: name }, nowNs(this.#deps.clock));
-    const { index, value: existed } = await deleteMethod(this.#deps.state, name);
+    const { state, clock } = this.#deps;
+    const tokens = [...state.snapshot().find(ACL_TOKENS, 'method', name)].filter(({ type }) => type === 'management');
+    const { index, value: existed } = await deleteMethod(state, name, (tx) =>
+      requireOtherManager(tx, { tokens, rules: [...tx.find(BINDING_RULES, 'method', name)] }, nowNs(clock)),
+    );
     if (!existed) throw regionError('ACL_AUTH_METHOD_GONE');
     return { index, value: undefined };
   }

@@ -10,11 +10,17 @@ const BATCH = 500;
 
 /**
  * Deletes an auth method and its tokens. The method goes with the last of them, so an interrupted call can be repeated.
+ * @param check - runs at the start of each transaction, and throws to refuse it
  * @returns whether the method existed
  */
-export async function deleteMethod(state: StateStore, name: string): Promise<Indexed<boolean>> {
+export async function deleteMethod(
+  state: StateStore,
+  name: string,
+  check?: (reader: StateReader) => void,
+): Promise<Indexed<boolean>> {
   for (;;) {
     const { index, value } = await state.transact((tx) => {
+      check?.(tx);
       const batch: string[] = [];
       for (const { accessorId } of tokensOf(tx, name)) if (batch.push(accessorId) === BATCH) break;
       for (const accessorId of batch) tx.delete(ACL_TOKENS, accessorId);
