@@ -10,7 +10,6 @@ import {
   listOwnRecords,
   listWantedVolumes,
   planRestore,
-  requireLoader,
   takesWork,
   type JobName,
   type PlannedRestore,
@@ -65,14 +64,14 @@ export const backupsRestore = defineCommand({
     const { restic, listing } = await listOwnBackups(await findRepository(flags, io, () => client), client, io);
     const { backup = 'latest' } = flags;
     const chosen = backup === 'latest' ? 'together' : chooseBackup(listing, backup, '');
-    const { restores, unsaved } = planRestore(wanted, { ...listing, nodes }, chosen);
+    const { restores, unsaved, refusal } = planRestore(wanted, { ...listing, nodes }, chosen);
+    if (refusal !== undefined) throw new Error(refusal);
     if (restores.length === 0)
       throw new Error(
         flags.from === undefined
           ? `The repository has no good backup of the volumes of ${oneLine(id)}. \`steppe backups list\` shows what it has.`
           : `The repository has no good backup of ${oneLine(flags.from)} that fits ${oneLine(id)}. Two apps must give their volumes the same names, and two jobs their groups and volume blocks.`,
       );
-    requireLoader(job, restores);
     const named = flags.node === undefined ? [] : [await resolveNodeId(client, flags.node)];
     const heir = restores.every(({ volume }) => volume)
       ? undefined

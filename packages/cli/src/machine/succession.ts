@@ -115,16 +115,17 @@ export async function planRecovery(request: Request): Promise<Succession> {
       if (!force) throw new Error(`Nothing was changed. ${errorMessage(error)}\n${FORCE}`, { cause: error });
     }));
   const wanted = work.volumes.map((each) => {
-    const { volume, namespace } = each;
+    const { volume, namespace, jobs } = each;
     const line = [...(volume.id === '' ? [] : [volume]), ...[successorOf(work, each) ?? []].flat()];
-    return { ...volume, namespace, line, sources: [volume] };
+    return { ...volume, namespace, line, sources: [volume], jobs };
   });
   const backups = opened?.listing.backups.filter(({ timeMs }) => timeMs <= untilMs) ?? [];
-  const { restores, unsaved } = planRestore(
+  const { restores, unsaved, refusal } = planRestore(
     wanted,
     { backups, unreadable: opened?.listing.unreadable ?? [], nodes: others },
     'latest',
   );
+  if (!force && refusal !== undefined) throw new Error(`${refusal} ${FORCE}`);
   const isFree = (node: NodeListStub): boolean =>
     restores.every(({ wanted: { name }, volume }) => (volume ? volume.nodeId === node.ID : !node.HostVolumes?.[name]));
   const usable = candidates.filter(isFree);

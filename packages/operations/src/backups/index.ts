@@ -49,7 +49,6 @@ export {
   applyRestores,
   nameBackup,
   planRestore,
-  requireLoader,
   type PlannedRestore,
   type WantedVolume,
 } from '../volumes/restore-backups.js';

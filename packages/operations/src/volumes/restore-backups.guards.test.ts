@@ -2,10 +2,10 @@ import { expect, test } from '@jest/globals';
 import type { Job } from '@steppe/api';
 import { hostVolumeFile } from '../backups/repository.js';
 import type { StoredBackup } from '../backups/restic.js';
-import { planRestore, requireLoader, type WantedVolume } from './restore-backups.js';
+import { planRestore, type RestorePlan, type WantedVolume } from './restore-backups.js';
 
 const nameOf = (name: string, namespace = 'default') => ({ name, namespace, origin: 'first' });
-const wantedOf = (name: string): WantedVolume => ({ ...nameOf(name), line: [], sources: [nameOf(name)] });
+const wantedOf = (name: string): WantedVolume => ({ ...nameOf(name), line: [], sources: [nameOf(name)], jobs: [] });
 const backupOf = (name: string, timeMs: number, { namespace = 'default', isTorn = false } = {}) =>
   ({ id: `${name}${timeMs}`, file: hostVolumeFile(nameOf(name, namespace), 'tar'), timeMs, isTorn }) as StoredBackup;
 
@@ -33,12 +33,15 @@ test('the backup of another owner is refused, and so is the latest while a snaps
 });
 
 test('a dump is refused for a job that would not load it', () => {
-  const planOf = (backup: StoredBackup) =>
-    planRestore([wantedOf('a')], { backups: [backup], unreadable: [], nodes: [] }, 'latest').restores;
-  const dump = planOf({ ...backupOf('a', 100), file: hostVolumeFile(nameOf('a'), 'dump') });
-  const jobOf = (Hook: string) =>
-    ({ TaskGroups: [{ Tasks: [{ Name: 'steppe-load', Lifecycle: { Hook } }] }] }) as unknown as Job;
-  expect(() => requireLoader(jobOf('poststart'), dump)).toThrow('no prestart task steppe-load');
-  expect(() => requireLoader(jobOf('prestart'), dump)).not.toThrow();
-  expect(() => requireLoader(jobOf('poststart'), planOf(backupOf('a', 100)))).not.toThrow();
+  const planOf = (Hook: string, backup: StoredBackup): RestorePlan => {
+    const job = { ID: 'db', TaskGroups: [{ Tasks: [{ Name: 'steppe-load', Lifecycle: { Hook } }] }] } as unknown as Job;
+    return planRestore([{ ...wantedOf('a'), jobs: [job] }], { backups: [backup], unreadable: [], nodes: [] }, 'latest');
+  };
+  const dump = { ...backupOf('a', 100), file: hostVolumeFile(nameOf('a'), 'dump') };
+  expect(planOf('poststart', dump)).toMatchObject({
+    restores: [],
+    refusal: expect.stringContaining('"db" has no prestart task'),
+  });
+  expect(planOf('prestart', dump).refusal).toBeUndefined();
+  expect(planOf('poststart', backupOf('a', 100)).refusal).toBeUndefined();
 });

@@ -12,6 +12,7 @@ import {
 } from '@steppe/apps/internal';
 import { DUMP_FILE, LOAD_TASK, parseAppVolume } from '@steppe/domain/internal';
 import { encodeTarHeader, TAR_END, tarPadding } from '@steppe/runtime/internal';
+import { goQuote } from '@steppe/values';
 import { randomUUID } from 'node:crypto';
 import { CLUSTER_FILE, contentOf, describeFile, parseHostVolumeFile, volumeFile } from '../backups/repository.js';
 import type { Chunks } from '../backups/restic-process.js';
@@ -31,6 +32,8 @@ export interface WantedVolume extends SavedName {
   readonly line: readonly KnownVolume[];
   /** The volumes whose backups would do, the best first. */
   readonly sources: readonly SavedName[];
+  /** The current versions of the jobs that write to it. */
+  readonly jobs: readonly Job[];
 }
 
 export interface PlannedRestore extends Target {
@@ -40,8 +43,10 @@ export interface PlannedRestore extends Target {
 
 export interface RestorePlan {
   readonly restores: readonly PlannedRestore[];
-  /** The volumes that have no good backup. */
+  /** The volumes that have no good backup, or only a dump that nothing would load. */
   readonly unsaved: readonly WantedVolume[];
+  /** The message with which to refuse the plan, if it leaves out such a dump. */
+  readonly refusal: string | undefined;
 }
 
 function isBackupOf({ name, namespace, origin }: SavedName, { file }: StoredBackup): boolean {
@@ -76,21 +81,26 @@ export function planRestore(
   const timeMs =
     typeof chosen !== 'string' ? chosen.timeMs : chosen === 'latest' ? Math.max(...newestMs) : Math.min(...newestMs);
   const distanceOf = (backup: StoredBackup): number => Math.abs(backup.timeMs - timeMs);
-  const restores = all.flatMap((wanted, at): PlannedRestore[] => {
+  const planned = all.flatMap((wanted, at): PlannedRestore[] => {
     const [backup] = (choices[at] ?? []).toSorted((a, b) => distanceOf(a) - distanceOf(b));
     return backup === undefined ? [] : [{ wanted, backup, ...findTarget(wanted.line, nodes) }];
   });
-  return { restores, unsaved: all.filter((_, at) => choices[at]?.length === 0) };
+  const restores = planned.filter((each) => !lacksLoader(each));
+  const dump = planned.find(lacksLoader);
+  return {
+    restores,
+    unsaved: all.filter((each) => !restores.some(({ wanted }) => wanted === each)),
+    refusal:
+      dump &&
+      `Nothing was changed, because ${nameBackup(dump.backup)} is a dump, and the job ${goQuote(dump.wanted.jobs[0]?.ID ?? '')} has no prestart task ${LOAD_TASK} to load it. Add that task, or get the dump with \`steppe backups fetch\`.`,
+  };
 }
 
-/** @throws if the plan has a dump, but the job would start without loading it */
-export function requireLoader({ TaskGroups }: Pick<Job, 'TaskGroups'>, planned: readonly PlannedRestore[]): void {
-  const dump = planned.find(({ backup }) => parseHostVolumeFile(backup.file)?.kind === 'dump');
-  if (dump === undefined || TaskGroups?.some(({ Tasks }) => findLoader(Tasks ?? []) !== undefined) === true) return;
-  throw new Error(
-    `Nothing was changed, because ${nameBackup(dump.backup)} is a dump, and the job has no prestart task ${LOAD_TASK} to load it. Add that task, or get the dump with \`steppe backups fetch\`.`,
-  );
-}
+/** Whether a job would start without loading its dump. If no job is known, the dump waits in the volume for one. */
+const lacksLoader = ({ backup, wanted: { jobs } }: PlannedRestore): boolean =>
+  parseHostVolumeFile(backup.file)?.kind === 'dump' &&
+  jobs.length > 0 &&
+  jobs.flatMap(({ TaskGroups }) => TaskGroups ?? []).every(({ Tasks }) => findLoader(Tasks ?? []) === undefined);
 
 /**
  * @param nodeId - the node that gets the successors of lost volumes

@@ -48,7 +48,7 @@ export async function listWantedVolumes(
         [namespace, ''].map((within) => ({ name, namespace: within, origin: each })),
       );
       const sources = from === undefined ? own : foreign ? [{ name: foreign, namespace: from.namespace }] : [];
-      wanted.push({ name, namespace, origin, line, sources });
+      wanted.push({ name, namespace, origin, line, sources, jobs: [job] });
     }
   }
   return wanted;

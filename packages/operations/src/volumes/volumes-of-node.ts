@@ -19,6 +19,8 @@ export interface NodeVolume {
   readonly namespace: string;
   /** Whether a service should start on it again. */
   readonly isInUse: boolean;
+  /** The current versions of the jobs whose allocations have written to it, also if they are stopped. */
+  readonly jobs: readonly Job[];
 }
 
 export interface NodeWork {
@@ -40,12 +42,18 @@ export async function readNodeWork(
   const all = listed.filter(({ Namespace }) => Namespace !== INGRESS_JOB.namespace);
   const dynamic = await listDynamicVolumes(client, '*', ({ namespace }) => namespace !== INGRESS_JOB.namespace);
   const own = dynamic.filter((each) => each.nodeId === nodeId);
-  const running = await findWanted(client, all, isMovedApart);
+  const current = await readCurrent(client, all);
+  const running = current.filter((each) => isWanted(each) && !isMovedApart(each.Job));
   const writersOf = (list: readonly Allocation[], name: string): readonly Allocation[] =>
     list.filter((each) => each.Job?.Type !== 'system' && writtenSources(each).includes(name));
   const isInUse = (name: string): boolean => writersOf(running, name).length > 0;
+  const useOf = (name: string, namespace: string): Omit<NodeVolume, 'volume'> => ({
+    namespace,
+    isInUse: isInUse(name),
+    jobs: writersOf(current, name).flatMap(({ Namespace, Job: job }) => (Namespace === namespace && job) || []),
+  });
 
-  const volumes: NodeVolume[] = own.map((volume) => ({ ...volume, volume, isInUse: isInUse(volume.name) }));
+  const volumes: NodeVolume[] = own.map((volume) => ({ volume, ...useOf(volume.name, volume.namespace) }));
   const fixed: NodeWork['fixed'][number][] = [];
   const offered = node === undefined ? [] : configuredVolumesOf(node).filter(({ isReadOnly }) => !isReadOnly);
   // A node does not offer a volume that an interrupted move holds, but the allocations that have used it name it.
@@ -59,7 +67,7 @@ export async function readNodeWork(
     if (isGone || status?.IsDirectory === false) continue;
     const [namespace, other] = new Set(writersOf(all, name).map(({ Namespace }) => Namespace));
     if (namespace === undefined || other !== undefined) fixed.push({ ...volume, isInUse: isInUse(name) });
-    else volumes.push({ volume, namespace, isInUse: isInUse(name) });
+    else volumes.push({ volume, ...useOf(name, namespace) });
   }
   const names = new Set(volumes.map(({ volume }) => volume.name));
   return {
@@ -70,26 +78,29 @@ export async function readNodeWork(
   };
 }
 
-/** Finds the last allocation of each instance of a service that runs on the node, or waits to return there. */
-async function findWanted(
-  client: ApiClient,
-  all: readonly Allocation[],
-  isMovedApart: (job: Job) => boolean,
-): Promise<readonly Allocation[]> {
+type CurrentAllocation = Allocation & { readonly Job: Job };
+
+/** Finds the last allocation of each instance, and gives it the current version of its job. */
+async function readCurrent(client: ApiClient, all: readonly Allocation[]): Promise<readonly CurrentAllocation[]> {
   const last = new Map(
     all.toSorted((a, b) => a.CreateIndex - b.CreateIndex).map((each) => [`${each.Namespace}/${each.Name}`, each]),
   );
-  const wanted: Allocation[] = [];
+  const current: CurrentAllocation[] = [];
   for (const allocation of last.values()) {
-    const { Namespace: namespace, JobID: id, Name, NextAllocation } = allocation;
-    const job = await unlessMissing(client.get('/v1/job/{id}', { namespace, id }));
-    if (job?.Type !== 'service' || job.Stop || isMovedApart(job) || NextAllocation) continue;
-    const current = { ...allocation, Job: job };
-    const index = Number(Name.slice(Name.lastIndexOf('[') + 1, -1));
-    const isLive = allocation.DesiredStatus === 'run' || sourcesOfJob(job).size > 0;
-    if (isLive && index < (groupOf(current)?.Count ?? 0)) wanted.push(current);
+    const job = await unlessMissing(
+      client.get('/v1/job/{id}', { namespace: allocation.Namespace, id: allocation.JobID }),
+    );
+    if (job !== undefined) current.push({ ...allocation, Job: job });
   }
-  return wanted;
+  return current;
+}
+
+/** Whether an allocation is an instance of a service that runs on its node, or waits to return there. */
+function isWanted(allocation: CurrentAllocation): boolean {
+  const { Job: job, Name, NextAllocation, DesiredStatus } = allocation;
+  if (job.Type !== 'service' || job.Stop || NextAllocation) return false;
+  const index = Number(Name.slice(Name.lastIndexOf('[') + 1, -1));
+  return (DesiredStatus === 'run' || sourcesOfJob(job).size > 0) && index < (groupOf(allocation)?.Count ?? 0);
 }
 
 async function demandsOf(
