@@ -25,7 +25,11 @@ export function encodeReply(
     case 'bytes':
       return { status: reply.status, headers: reply.headers, ...wholeBody(reply.body) };
     case 'stream':
-      return { status: 200, headers: reply.headers, body: new SinkQueue().read(reply.run, signal()) };
+      return {
+        status: 200,
+        headers: reply.headers,
+        body: new SinkQueue().read(reply.run, signal(), reply.breaksOnError),
+      };
     case 'chunks':
       return reply;
   }

@@ -118,7 +118,7 @@ function end(
 
 async function writeStream(
   res: ServerResponse,
-  { headers, run, isShared = false }: Extract<Reply, { kind: 'stream' }>,
+  { headers, run, isShared = false, breaksOnError = false }: Extract<Reply, { kind: 'stream' }>,
   options: WriteOptions,
 ): Promise<void> {
   const { signal } = options;
@@ -126,8 +126,8 @@ async function writeStream(
   try {
     await run(createSink(out), { signal: signal() });
   } catch (error) {
-    // The reader is stalled and would not receive the end of the stream either.
-    if (isSteppeError(error, 'READER_STALLED')) res.destroy();
+    // A stalled reader would not receive the end of the stream either.
+    if (breaksOnError || isSteppeError(error, 'READER_STALLED')) res.destroy();
     // The status has already been sent; as in Nomad, the error text follows the last frame.
     else if (!res.destroyed) out.write(errorMessage(error));
   }

@@ -24,6 +24,8 @@ export type Reply =
       readonly run: StreamWriter;
       /** Whether other streams write the same chunk objects, so that each is worth compressing only once. */
       readonly isShared?: boolean;
+      /** Whether an error of `run` closes the connection, because the reader would take its text for content. */
+      readonly breaksOnError?: boolean;
     }
   | ChunkedReply;
 

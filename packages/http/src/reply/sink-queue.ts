@@ -12,6 +12,7 @@ export class SinkQueue implements ByteSink {
   #drained: (() => void)[] = [];
   #wake: (() => void) | undefined;
   #ended = false;
+  #failure: { readonly error: unknown } | undefined;
 
   write(bytes: Uint8Array): boolean {
     if (this.#ended) return true;
@@ -27,12 +28,15 @@ export class SinkQueue implements ByteSink {
 
   /**
    * Starts the writer immediately, and runs it until it ends, the signal aborts, or the reader stops. The message of an
-   * error follows the last chunk as text.
+   * error follows the last chunk as text, unless the reader is to get the error itself.
    */
-  read(run: StreamWriter, signal: AbortSignal): AsyncGenerator<Uint8Array> {
+  read(run: StreamWriter, signal: AbortSignal, rethrows = false): AsyncGenerator<Uint8Array> {
     const scope = new AbortScope({ signals: [signal] });
     const ended = run(this, { signal: scope.signal })
-      .catch((error: unknown) => void this.write(Buffer.from(errorMessage(error))))
+      .catch((error: unknown) => {
+        if (rethrows) this.#failure = { error };
+        else this.write(Buffer.from(errorMessage(error)));
+      })
       .finally(() => {
         this.#ended = true;
         this.#wake?.();
@@ -48,6 +52,7 @@ export class SinkQueue implements ByteSink {
           yield* chunks;
           continue;
         }
+        if (this.#failure !== undefined) throw this.#failure.error;
         // No `await` may come between `#take` and the promise below, or a write would not wake the reader.
         if (this.#ended) return;
         await new Promise<void>((resolve) => (this.#wake = resolve));

@@ -181,5 +181,5 @@ function headRoute(route: AnyHttpRoute): AnyHttpRoute {
 function withoutBody(reply: Reply): Reply {
   if (reply.kind !== 'stream') return reply;
   const signal = AbortSignal.abort(new Error('the body is not read'));
-  return { ...reply, run: (sink) => reply.run(sink, { signal }) };
+  return { ...reply, breaksOnError: false, run: (sink) => reply.run(sink, { signal }) };
 }

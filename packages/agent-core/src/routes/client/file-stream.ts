@@ -14,9 +14,14 @@ interface FrameOptions {
   readonly clock: Clock;
 }
 
-/** Streams bytes with backpressure. */
-export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>): Reply {
-  return stream('text/plain', (sink, { signal }) => pump(open(signal), sink, signal));
+/** Streams bytes with backpressure. They have no way to carry an error, so that breaks the response. */
+export function byteStream(open: (signal: AbortSignal) => AsyncIterable<Uint8Array>, follow = false): Reply {
+  return {
+    kind: 'stream',
+    headers: { 'Content-Type': 'text/plain' },
+    breaksOnError: true,
+    run: (sink, { signal }) => pump(open(signal), sink, { signal, follow }),
+  };
 }
 
 /** Streams files, either as frames with heartbeats or as plain content. Nothing separates the frames, as in Nomad. */
@@ -24,7 +29,7 @@ export function followed(
   open: (signal: AbortSignal) => AsyncIterable<FileFrame>,
   { plain, ...options }: FrameOptions & { readonly plain: boolean },
 ): Reply {
-  return plain ? byteStream((signal) => extractData(open(signal))) : frameStream(open, options);
+  return plain ? byteStream((signal) => extractData(open(signal)), options.follow) : frameStream(open, options);
 }
 
 /** Tells a reader that resumes in the log file `number` if the numbers have begun again, so that it skips nothing. */
@@ -43,9 +48,7 @@ function frameStream(open: (signal: AbortSignal) => AsyncIterable<FileFrame>, { 
   return stream('application/json', async (sink, { signal }) => {
     const beat = clock.setTicker(HEARTBEAT_MS, () => void sink.write(HEARTBEAT));
     try {
-      await pump(encodeFrames(open(signal)), sink, signal);
-      // The reader would take a regular end for the end of the file.
-      if (!follow) signal.throwIfAborted();
+      await pump(encodeFrames(open(signal)), sink, { signal, follow });
     } finally {
       beat.cancel();
     }
@@ -69,12 +72,18 @@ async function* encodeFrames(frames: AsyncIterable<FileFrame>): AsyncGenerator<U
   }
 }
 
-async function pump(chunks: AsyncIterable<Uint8Array>, sink: ByteSink, signal: AbortSignal): Promise<void> {
+async function pump(
+  chunks: AsyncIterable<Uint8Array>,
+  sink: ByteSink,
+  { signal, follow }: { readonly signal: AbortSignal; readonly follow: boolean },
+): Promise<void> {
   for await (const chunk of chunks) {
-    if (signal.aborted) return;
+    if (signal.aborted) break;
     reclaimBuffers(chunk.length);
     if (!sink.write(chunk)) await waitForDrain(sink, signal);
   }
+  // The reader would take a regular end for the end of the file.
+  if (!follow) signal.throwIfAborted();
 }
 
 function waitForDrain(sink: ByteSink, signal: AbortSignal): Promise<void> {
