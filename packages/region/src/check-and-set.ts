@@ -25,14 +25,16 @@ export function requireHash(
 
 /**
  * Checks an object that belongs to one region.
- * @param expected - `undefined` accepts any index
+ * @param expected - `undefined` accepts any index, and 0 requires that the object does not exist
  * @throws CAS_CONFLICT
  */
 export function requireIndex(
   kind: string,
-  { modifyIndex }: { readonly modifyIndex: number },
+  stored: { readonly modifyIndex: number } | undefined,
   expected: number | undefined,
 ): void {
-  if (expected !== undefined && expected !== modifyIndex)
-    throw regionError('CAS_CONFLICT', `the ${kind} has changed: its index is ${modifyIndex}, not ${expected}`);
+  const modifyIndex = stored?.modifyIndex ?? 0;
+  if (expected === undefined || expected === modifyIndex) return;
+  if (expected === 0) throw regionError('CAS_CONFLICT', `the ${kind} exists already`);
+  throw regionError('CAS_CONFLICT', `the ${kind} has changed: its index is ${modifyIndex}, not ${expected}`);
 }

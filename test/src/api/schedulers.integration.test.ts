@@ -124,10 +124,23 @@ describe('a server with four workers', () => {
   test('accepts its own reply as a request without changing anything', async () => {
     const before = await schedulers.config();
     const ids = await schedulers.ids();
-    expect(before).toEqual({ server_id: expect.stringMatching(/./), num_schedulers: 4, enabled_schedulers: ALL });
+    expect(before).toEqual({
+      server_id: expect.stringMatching(/./),
+      hash: expect.any(String),
+      num_schedulers: 4,
+      enabled_schedulers: ALL,
+    });
     const reply = await schedulers.put(JSON.stringify(before));
     expect([reply.status, reply.json()]).toEqual([200, before]);
     expect([await schedulers.config(), await schedulers.ids()]).toEqual([before, ids]);
+  });
+
+  test.each([body(3), body(4, ['_core'])])('refuses a write with the hash from before %s', async (other) => {
+    const { hash } = (await schedulers.put(body(4))).json() as { readonly hash: string };
+    const write = (content: string) => agent.request(`${CONFIG}?hash=${hash}`, { method: 'PUT', body: content });
+    const changed = (await write(other)).json();
+    expect(await write(body(1))).toMatchObject({ status: 409, text: 'the setting has changed since it was read' });
+    expect(await schedulers.config()).toEqual(changed);
   });
 
   test('a new number of workers replaces the pool immediately', async () => {

@@ -39,6 +39,25 @@ describeWith(CHROMIUM, 'chromium is not installed')('the page of an agent in the
       await page.getByText('A change lasts until the agent restarts.').waitFor();
     }));
 
+  test('keeps scheduler workers that somebody has changed just before the form is sent', () =>
+    visit(
+      'agent?tab=settings',
+      async (page) => {
+        const path = '/v1/agent/schedulers/config';
+        const theirs = { num_schedulers: 1, enabled_schedulers: ['_core', 'batch', 'service'] };
+        await page.route(`**${path}*`, async (route) => {
+          if (route.request().method() === 'PUT') await agent.put(path, theirs);
+          await route.continue();
+        });
+        await page.getByRole('spinbutton', { name: 'Workers' }).fill('0');
+        await press(page, 'Change');
+        await page.getByText('Someone else has just changed this setting, so nothing was saved.').waitFor();
+        expect(await agent.json(path)).toMatchObject(theirs);
+        await page.unrouteAll({ behavior: 'ignoreErrors' });
+      },
+      { expected: /status of 409/ },
+    ));
+
   test('shows the memory, and CPU, heap and block profiles', () =>
     visit('agent', async (page) => {
       await page.getByRole('log').getByText('nomad').first().waitFor();

@@ -45,7 +45,7 @@ skipUnless(
         await use(page);
       },
       // A poll can read a volume that has just been removed.
-      { expected: /status of 403|status of 404 .*volume\/csi/, ...options },
+      { expected: /status of 40[39]|status of 404 .*volume\/csi/, ...options },
     );
   const lastRequest = (name: string) => csi.storage.calls().findLast(({ method }) => method === name)?.request;
 
@@ -141,7 +141,7 @@ skipUnless(
       await page.getByLabel('Contents').selectOption('existing');
       await page.getByLabel('External ID').fill('vol-db');
       await press(page, 'Register');
-      await page.getByText('The volume "taken" already exists.').waitFor();
+      await page.getByText('Another volume already has this ID.').waitFor();
       await page.getByLabel(/^ID/).fill('a@b 5%[0]');
       await press(page, 'Register');
       await heading(page, 'a@b 5%[0]').waitFor();

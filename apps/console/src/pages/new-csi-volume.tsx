@@ -1,11 +1,11 @@
 import { useState } from 'preact/hooks';
 import { Link, useLocation } from 'wouter-preact';
 import { client } from '../data/client.js';
-import { UNSAVED, useLeaveGuard } from '../data/leave-guard.js';
 import { useLive } from '../data/use-live.js';
 import { useNamespace } from '../data/use-namespace.js';
 import { Action } from '../parts/action.js';
 import { Card } from '../parts/card.js';
+import { useEditor } from '../parts/editor/use-editor.js';
 import { NamespaceChoice } from '../parts/namespace-choice.js';
 import { Page } from '../parts/page.js';
 import { Shown } from '../parts/shown.js';
@@ -23,6 +23,7 @@ const SOURCES = [
   ['existing', 'register an existing volume'],
 ] as const;
 const SOURCE_LABELS = { snapshot: 'Snapshot ID', clone: 'External ID of the original', existing: 'External ID' };
+const DEFAULT_MODES: CsiVolumeForm['modes'] = [CSI_ACCESS_MODES[0]];
 const PAIRS = { rows: 2, placeholder: 'key=value, one per line' };
 
 /** Creates a volume in a storage system, or registers one that it has. */
@@ -37,36 +38,31 @@ export function NewCsiVolume() {
 }
 
 function Form({ plugins }: { readonly plugins: readonly string[] }) {
-  const [form, setForm] = useState<CsiVolumeForm>({
-    ...EMPTY_TEXTS,
-    namespace: useNamespace() ?? 'default',
-    plugin: plugins[0] ?? '',
-    source: 'empty',
-    modes: [CSI_ACCESS_MODES[0]],
-    attachmentMode: 'file-system',
+  const editor = useEditor<CsiVolumeForm>({
+    kind: 'volume',
+    isNew: true,
+    unique: 'ID',
+    stored: {
+      ...EMPTY_TEXTS,
+      namespace: useNamespace() ?? 'default',
+      plugin: plugins[0] ?? '',
+      source: 'empty',
+      modes: DEFAULT_MODES,
+      attachmentMode: 'file-system',
+    },
   });
+  const { values: form, set } = editor;
   const [warning, setWarning] = useState<Warning>();
-  const isWritten = Object.entries(form).some(([name, value]) => name in EMPTY_TEXTS && value !== '');
-  const lift = useLeaveGuard(warning === undefined && isWritten ? UNSAVED : undefined);
   const [, go] = useLocation();
   const { id, namespace, source } = form;
   const isExisting = source === 'existing';
   const hasFileSystem = form.attachmentMode === 'file-system';
-  const set =
-    <Name extends keyof CsiVolumeForm>(name: Name) =>
-    (value: CsiVolumeForm[Name]): void =>
-      setForm((now) => ({ ...now, [name]: value }));
   const text = (name: keyof typeof EMPTY_TEXTS) => ({ value: form[name], onInput: set(name) });
   const submit = async (): Promise<undefined> => {
     const body = { Volumes: [csiVolumeOf(form)] };
-    // The API would update a volume that has this ID. A token may be allowed to write volumes, but not to list them.
-    const similar = await client.get('/v1/volumes?type=csi', { namespace, prefix: id }).catch(() => []);
-    if (similar.some(({ ID }) => ID === id)) throw new Error(`The volume "${id}" already exists.`);
-    const { Warnings } = isExisting
-      ? await client.put('/v1/volume/csi/{id}', { id, namespace }, body)
-      : await client.put('/v1/volume/csi/{id}/create', { id, namespace }, body);
+    const path = isExisting ? '/v1/volume/csi/{id}' : '/v1/volume/csi/{id}/create';
+    const { Warnings } = await editor.save(() => client.put(path, { id, namespace, cas: 0 }, body));
     const href = csiVolumeLink({ ID: id, Namespace: namespace });
-    lift();
     if (Warnings) setWarning({ text: Warnings, href });
     else go(href);
     return undefined;
@@ -113,7 +109,7 @@ function Form({ plugins }: { readonly plugins: readonly string[] }) {
         <Action kind="primary" run={submit} isDisabled={!isComplete || warning !== undefined}>
           {isExisting ? 'Register' : 'Create'}
         </Action>
-        <Link class="button" href={CSI_VOLUMES_LINK} onClick={lift}>
+        <Link class="button" href={CSI_VOLUMES_LINK} onClick={editor.discard}>
           Cancel
         </Link>
       </div>

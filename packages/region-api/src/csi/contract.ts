@@ -8,6 +8,7 @@ import {
 } from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE, oneOf, TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
+import { CAS } from '../shared/cas-parameter.js';
 import { READ_JOBS } from '../shared/permissions.js';
 import { LIST_CSI_VOLUMES } from '../volumes/contract.js';
 import { CSI_ERRORS, csiError } from './errors.js';
@@ -44,7 +45,7 @@ const writeContract = (path: string, summary: string): RouteContract<undefined> 
     methods: ['PUT', 'POST'],
     summary,
     body: VOLUMES_BODY,
-    describes: { query: NAMESPACE, reply: CSI_VOLUMES_WRITTEN },
+    describes: { query: { ...NAMESPACE, ...CAS }, reply: CSI_VOLUMES_WRITTEN },
     acl: withPluginRead(inSomeNamespace(WRITE_CSI_VOLUME)),
   });
 

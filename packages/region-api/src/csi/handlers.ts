@@ -5,6 +5,7 @@ import { csiVolumeViewer, type CsiOperations, type StateReads } from '@steppe/re
 import type { StateStore } from '@steppe/state';
 import type { HandlersOf } from '../resource.js';
 import { readHeaders } from '../shared/read-headers.js';
+import { casParameter } from '../shared/cas-parameter.js';
 import { WRITE_CSI_VOLUME, type CSI_API } from './contract.js';
 import { headerSecrets, SNAPSHOTS_BODY, VOLUMES_BODY } from './requests.js';
 import { encodeExternalVolume, encodeSnapshot, encodeVolume } from './schemas.js';
@@ -108,7 +109,7 @@ export class CsiHandlers implements HandlersOf<typeof CSI_API> {
       await WRITE_CSI_VOLUME.authorize(request, namespace);
     }
     const { writes } = await this.#operations();
-    const { volumes, warnings } = await writes.write(operation, specs, request.signal);
+    const { volumes, warnings } = await writes.write(operation, specs, request.signal, casParameter(request.query));
     const statuses = volumes.map(csiVolumeViewer(this.#deps.state.snapshot()));
     return this.#reply({ Volumes: statuses.map(encodeVolume), Warnings: warningText(warnings) });
   }

@@ -1,6 +1,7 @@
 import { NAMED_AGENT, NAMED_AGENT_QUERY } from '@steppe/agent-core/internal';
 import { defineContract, LEADER_OF_REGION, MANAGEMENT, type RoleRule } from '@steppe/http';
 import { AGENT_READ, AGENT_WRITE, OPERATOR_READ, OPERATOR_WRITE } from '@steppe/http/internal';
+import { TEXT } from '@steppe/http/schema';
 import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
 import { SCHEDULER_ERRORS } from './errors.js';
@@ -37,7 +38,13 @@ export const SCHEDULERS_API = defineResource({
       methods: ['PUT', 'POST'],
       summary: 'Change the scheduler workers of a server until it restarts.',
       body: WORKERS_BODY,
-      describes: { query: NAMED_AGENT_QUERY, reply: WORKER_CONFIGURATION },
+      describes: {
+        query: {
+          ...NAMED_AGENT_QUERY,
+          hash: { ...TEXT, description: 'Writes only if this is still current.' },
+        },
+        reply: WORKER_CONFIGURATION,
+      },
       ...NAMED_AGENT,
       role: SERVER_ROLE,
       acl: AGENT_WRITE,

@@ -1,7 +1,9 @@
+import { hashOf } from '@steppe/acl/internal';
 import { SCHEDULER_CONFIGURATION_WIRE } from '@steppe/domain';
 import { encodeTimestamp } from '@steppe/domain/internal';
 import { empty, json, type ApiRequest, type Reply } from '@steppe/http';
 import {
+  requireHash,
   schedulerConfiguration,
   type ForcedGc,
   type RegionRules,
@@ -13,6 +15,7 @@ import type { WorkerInfo, WorkerPool } from '@steppe/scheduler';
 import { SCHEDULER_CONFIGURATION, SCHEDULER_CONFIGURATION_KEY } from '@steppe/state/internal';
 import { isSteppeError, JsonSnapshot, SteppeError } from '@steppe/values';
 import type { HandlersOf } from '../resource.js';
+import { hashParameter } from '../shared/hash-parameter.js';
 import { readHeaders } from '../shared/read-headers.js';
 import { queryMeta, readRows } from '../shared/scheduling-reads.js';
 import type { SCHEDULERS_API } from './contract.js';
@@ -62,6 +65,7 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
 
   async writeWorkerConfig(request: ApiRequest): Promise<Reply> {
     const { numSchedulers, enabledSchedulers } = await WORKERS_BODY.read(request);
+    requireHash('setting', { hash: this.#workersHash() }, hashParameter(request.query));
     try {
       this.#deps.pool.reconfigure({ numSchedulers, enabledSchedulers });
     } catch (error) {
@@ -104,9 +108,15 @@ export class SchedulerHandlers implements HandlersOf<typeof SCHEDULERS_API> {
     const { numSchedulers, enabledSchedulers } = this.#deps.pool.configuration();
     return json({
       enabled_schedulers: enabledSchedulers,
+      hash: this.#workersHash(),
       num_schedulers: numSchedulers,
       server_id: this.#deps.serverName,
     });
+  }
+
+  #workersHash(): string {
+    const { numSchedulers, enabledSchedulers } = this.#deps.pool.configuration();
+    return hashOf([JSON.stringify([numSchedulers, enabledSchedulers])]);
   }
 }
 

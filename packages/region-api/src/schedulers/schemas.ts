@@ -31,7 +31,7 @@ export const WORKERS = named(
 );
 export const WORKER_CONFIGURATION = named(
   'AgentSchedulerWorkerConfigResponse',
-  objectOf({ enabled_schedulers: listOf(TEXT), num_schedulers: INTEGER, server_id: TEXT }),
+  objectOf({ enabled_schedulers: listOf(TEXT), hash: TEXT, num_schedulers: INTEGER, server_id: TEXT }),
 );
 export const WORKER_CONFIGURATION_REQUEST = named(
   'AgentSchedulerWorkerConfigRequest',

@@ -99,3 +99,12 @@ test('a snapshot whose caller has left counts until the plugin has answered', as
   await region.settle(2 * CALL_MS);
   expect(sent).toHaveLength(2);
 });
+
+test('of several requests for a volume that must be new, only the first succeeds', async () => {
+  const spec = specOf('new', { externalId: 'old-disk' });
+  const verbs = ['create', 'create', 'register'] as const;
+  const outcomes = Promise.all(verbs.map((verb) => outcome(operations.writes.write(verb, [spec], staying, 0))));
+  await region.settle(2 * CALL_MS);
+  expect(await outcomes).toEqual(['done', 'the volume exists already', 'the volume exists already']);
+  expect(sent).toHaveLength(1);
+});

@@ -3,6 +3,7 @@ import { mapLimit } from '@steppe/runtime/internal';
 import type { StateReader } from '@steppe/state';
 import { CSI_VOLUMES, csiVolumeKey, type CsiVolumeRow } from '@steppe/state/internal';
 import { goQuote } from '@steppe/values';
+import { requireIndex } from '../check-and-set.js';
 import { readNamespace } from '../jobs/store-job.js';
 import { waitForFirstKey } from '../workload/active-key.js';
 import type { CsiOperationsDeps } from './operations-deps.js';
@@ -47,11 +48,15 @@ export class VolumeWrites {
     this.#locks = locks;
   }
 
-  /** Writes the volumes in order, and stops at the first failure. Both operations update a volume that exists. */
+  /**
+   * Writes the volumes in order, and stops at the first failure. Both operations update a volume that exists.
+   * @param cas - the index that each volume must have, which is 0 for a new one
+   */
   async write(
     operation: Operation,
     specs: readonly CsiVolumeSpec[],
     signal: AbortSignal,
+    cas?: number,
   ): Promise<{ readonly volumes: readonly CsiVolumeRow[]; readonly warnings: readonly string[] }> {
     if (specs.length === 0) throw refused('missing volume definition');
     if (specs.length > MAX_VOLUMES) throw refused(`a request has at most ${MAX_VOLUMES} volumes, got ${specs.length}`);
@@ -64,6 +69,7 @@ export class VolumeWrites {
     for (const spec of specs) {
       const warn = (warning: string): void => void warnings.push(`volume ${goQuote(spec.id)}: ${warning}`);
       await this.#locks.volume(spec, signal, async () => {
+        requireIndex('volume', state.snapshot().get(CSI_VOLUMES, csiVolumeKey(spec.namespace, spec.id)), cas);
         await this.#apply(prepare(state.snapshot(), operation, spec, warn), signal);
         volumes.push(requireVolume(state.snapshot(), spec));
       });

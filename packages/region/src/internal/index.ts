@@ -121,6 +121,7 @@ export { StateBackups } from '../backups/state-backups.js';
 export { latestDeployment } from '../deployments/deployment-rows.js';
 export { DeploymentService } from '../deployments/deployment-service.js';
 export { StateBackedDeploymentStore } from '../deployments/state-backed-deployment-store.js';
+export { requireHash } from '../check-and-set.js';
 export { regionError } from '../errors.js';
 export { tableEvents } from '../events/event-source.js';
 export { StateEvents } from '../events/state-events.js';

@@ -1,4 +1,5 @@
 import type { ReplyAt } from '@steppe/api';
+import { ifUnchanged } from '@steppe/api/internal';
 import { client } from '../../data/client.js';
 import { useLive } from '../../data/use-live.js';
 import { Action } from '../../parts/action.js';
@@ -30,7 +31,8 @@ function WorkersForm({ target, cpus, config }: SchedulersProps & { readonly conf
   const isValid = /^\d+$/.test(workers) && Number(workers) <= (cpus ?? Infinity);
   const change = async (): Promise<string> => {
     const body = { num_schedulers: Number(workers), enabled_schedulers: config.enabled_schedulers };
-    const { num_schedulers: now } = await editor.save(() => client.put(PATH, target, body));
+    const query = { ...target, ...ifUnchanged({ Hash: config.hash }) };
+    const { num_schedulers: now } = await editor.save(() => client.put(PATH, query, body));
     return now === 1 ? '1 worker is running.' : `${now} workers are running.`;
   };
   return (

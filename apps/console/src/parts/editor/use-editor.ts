@@ -17,6 +17,8 @@ interface EditorOptions<V> {
   /** The values that the object has now, or the defaults of a new one. */
   readonly stored: V;
   readonly isNew?: boolean;
+  /** What a new object cannot share with another. The default is `name`. */
+  readonly unique?: string;
   /** Whether the object has been deleted since the form was opened. `stored` then has its last values. */
   readonly isDeleted?: boolean | undefined;
   /** Whether saving can create a deleted object again. */
@@ -67,7 +69,7 @@ export function outdatedError(kind: string): Error {
 
 /** Keeps the values of a form, notices when somebody else changes the object, and asks before unsaved work is lost. */
 export function useEditor<V>(options: EditorOptions<V>): Editor<V> {
-  const { kind, stored, isNew = false, isDeleted = false, isRecreatable = false, queryKeys } = options;
+  const { kind, stored, isNew = false, isDeleted = false, isRecreatable = false, unique = 'name', queryKeys } = options;
   const { entriesOf, valuesOf } = options.notation ?? (FLAT as Notation<V>);
   /** `base` has the stored values that the user has seen, and is `undefined` once the user has accepted a deletion. */
   const [edit, setEdit] = useState<{ readonly base: Entries | undefined; readonly values: V }>();
@@ -107,7 +109,7 @@ export function useEditor<V>(options: EditorOptions<V>): Editor<V> {
       return result;
     } catch (error) {
       if (!isRefusedAsOutdated(error)) throw error;
-      throw isNew ? new Error(`Another ${kind} already has this name.`, { cause: error }) : outdatedError(kind);
+      throw isNew ? new Error(`Another ${kind} already has this ${unique}.`, { cause: error }) : outdatedError(kind);
     }
   };
   return {
