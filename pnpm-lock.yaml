@@ -99,6 +99,12 @@ importers:
       '@steppe/agent-core':
         specifier: workspace:*
         version: link:../../packages/agent-core
+      '@steppe/api':
+        specifier: workspace:*
+        version: link:../../packages/api
+      '@steppe/apps':
+        specifier: workspace:*
+        version: link:../../packages/apps
       '@steppe/artifacts':
         specifier: workspace:*
         version: link:../../packages/artifacts
@@ -132,6 +138,9 @@ importers:
       '@steppe/gossip':
         specifier: workspace:*
         version: link:../../packages/gossip
+      '@steppe/region-api':
+        specifier: workspace:*
+        version: link:../../packages/region-api
       '@steppe/rpc':
         specifier: workspace:*
         version: link:../../packages/rpc

@@ -10,7 +10,13 @@ import {
   expressModule,
   serverRoleModule,
 } from '@steppe/agent/di';
-import { additionsOf, checkOptions, invalidOptions, wireAgent } from '@steppe/agent-core/internal';
+import {
+  additionsOf,
+  checkOptions,
+  invalidOptions,
+  RelayedRequestHandler,
+  wireAgent,
+} from '@steppe/agent-core/internal';
 import { artifactsModule } from '@steppe/artifacts/di';
 import { taskFilesModule } from '@steppe/task-files/di';
 import { vaultModule } from '@steppe/vault/di';
@@ -23,11 +29,13 @@ import { dnsModule, dnsStateModule } from '@steppe/dns/di';
 import { servicesModule } from '@steppe/services/di';
 import type { LoadedExtension } from '@steppe/extension';
 import { gossipModule } from '@steppe/gossip/di';
+import { AppReverter } from '@steppe/region-api/internal';
 import { reverseLinkModule, rpcServerModule } from '@steppe/rpc/di';
+import { provide } from '@steppe/runtime/di';
 import { schedulerModule } from '@steppe/scheduler/di';
 import { stateModule } from '@steppe/state/di';
 import { SteppeError } from '@steppe/values';
-import type { ContainerModule } from 'inversify';
+import { ContainerModule } from 'inversify';
 
 export interface ServerAgentOptions {
   readonly config: AgentConfig;
@@ -56,12 +64,23 @@ export interface DevAgentOptions extends Omit<ServerAgentOptions, 'config'> {
 
 const OPTIONS = ['config', 'dev', 'settings', 'modules', 'extensions', 'host', 'httpListener', 'strict'];
 
+const appReverterModule = new ContainerModule(({ bind }) => {
+  provide(
+    bind(AppReverter),
+    { api: RelayedRequestHandler },
+    ({ api }): AppReverter =>
+      async (revert, caller) =>
+        (await import('./revert-app.js')).revertApp(api, revert, caller),
+  );
+});
+
 const SERVER_MODULES = [
   stateModule,
   rpcServerModule,
   gossipModule,
   schedulerModule,
   serverRoleModule,
+  appReverterModule,
   consulPoolModule,
   dnsStateModule,
 ];

@@ -1,4 +1,5 @@
 import { beforeAll, expect, test } from '@jest/globals';
+import type { Job } from '@steppe/api';
 import { createTempDirectory, eventually, writeFiles } from '@steppe/testing';
 import type { Locator, Page } from 'playwright-core';
 import { CHROMIUM, describeWith } from '../interop/describe-with-program.js';
@@ -111,19 +112,26 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
         .waitFor();
     }));
 
-  test('reverts a stored value only after that is chosen', async () => {
+  const currentJob = (): Promise<Job> => agent.json('/v1/job/shop');
+  async function revert(place: Locator, choice?: RegExp): Promise<void> {
+    await place.getByRole('button', { name: 'Revert' }).click();
+    if (choice !== undefined) await place.getByLabel(choice).check();
+    await place.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
+  }
+
+  test('keeps the stored values in a revert, unless their undoing is chosen', async () => {
     writeFiles(project, FILES);
     expect((await steppe(ci, 'app', 'env', 'set', '-detach', 'KEY=new')).code).toBe(0);
-    const use = async (page: Page): Promise<void> => {
+    await visitAs(ci, 'jobs/shop@default/versions', async (page) => {
       const first = page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: 'Version 0' }) });
-      await confirm(first, 'Revert');
-      await first.getByText(/would undo the changes to the stored KEY/).waitFor();
-      await first.getByRole('button', { name: 'Revert' }).click();
-      await first.getByLabel(/Also undo the changes to the stored KEY/).check();
-      await first.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
-      await page.getByText('Reverting to version 0.').waitFor();
-    };
-    await visitAs(ci, 'jobs/shop@default/versions', use, { expected: /status of 40[03]/ });
+      await revert(first);
+      await page.getByText(/Reverting from version \d+ to the code of version 0\./).waitFor();
+      expect(JSON.stringify(await currentJob())).toContain('KEY');
+      await page.getByRole('heading', { name: `Version ${(await currentJob()).Version}` }).waitFor();
+      await revert(first, /undo the changes to the stored KEY/);
+      await page.getByText(/Reverting from version \d+ to version 0\./).waitFor();
+      expect(JSON.stringify(await currentJob())).not.toContain('KEY');
+    });
   });
 
   test('lists a release of code and values, and reverts it with its cron task', async () => {
@@ -134,30 +142,65 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
     expect(await cron()).toContain('other report');
     await visitAs(ci, 'apps/shop@default?tab=releases', async (page) => {
       await row(page, /serving.*code and values/).waitFor();
-      const first = row(page, /^v0/);
-      await first.getByRole('button', { name: 'Revert' }).click();
-      await first.getByLabel(/Also undo the changes to the stored KEY/).check();
-      await first.getByRole('dialog').getByRole('button', { name: 'Revert' }).click();
+      await revert(row(page, /^v0/), /undo the changes to the stored KEY/);
       await row(page, /serving.*revert to v0/).waitFor();
     });
     await eventually(async () => expect(await cron()).toContain('no database'));
   });
 
-  test('refuses to revert to a release whose volume is lost', () =>
-    visitAs(agent.token ?? '', 'apps/shop@default?tab=releases', async (page) => {
-      await page.route('**/v1/job/shop/versions*', async (route) => {
-        const response = await route.fetch();
-        const body = (await response.text()).replaceAll(
-          '"Volumes":null',
-          '"Volumes":{"data":{"Source":"steppe-shop--data"}}',
-        );
-        await route.fulfill({ response, body });
+  test('has a route that refuses an outdated or unconfirmed revert, and one beyond the rights of its token', async () => {
+    expect((await steppe(ci, 'app', 'env', 'set', '-detach', 'KEY=newest')).code).toBe(0);
+    const Rules = 'namespace "default" { capabilities = ["read-job", "submit-job"] }';
+    await agent.put('/v1/acl/policy/no-values', { Name: 'no-values', Rules });
+    const weak = await secretOf('/v1/acl/token', { Type: 'client', Policies: ['no-values'] });
+    const { Version } = await currentJob();
+    for (const [token, choice, status, text] of [
+      [ci, {}, 400, 'would undo the changes to KEY'],
+      [ci, { KeepValues: true, JobModifyIndex: 1 }, 409, 'the app has just changed'],
+      [weak, { KeepValues: true }, 400, 'Permission denied'],
+    ] as const) {
+      const body = JSON.stringify({ Version: 0, ...choice });
+      const reply = await fetch(`${agent.url}/v1/steppe/app/shop/revert`, {
+        method: 'PUT',
+        headers: { 'X-Nomad-Token': token },
+        body,
       });
-      await page.reload();
-      await confirm(row(page, /^v0/), 'Revert');
-      await page.getByText('Nothing was reverted, because the volume steppe-shop--data no longer exists.').waitFor();
-      await page.unrouteAll({ behavior: 'ignoreErrors' });
-    }));
+      expect([reply.status, await reply.text()]).toEqual([status, expect.stringContaining(text)]);
+    }
+    expect((await currentJob()).Version).toBe(Version);
+  });
+
+  /** Registers an edit of the job, and then undoes it. @returns the version of the edit */
+  async function addVersion(edit: (text: string) => string): Promise<number> {
+    const before = await currentJob();
+    await agent.put('/v1/jobs', { Job: JSON.parse(edit(JSON.stringify(before))) });
+    await agent.put('/v1/jobs', { Job: before });
+    return before.Version + 1;
+  }
+
+  test('replaces a faulty helper in a revert, as the command does', async () => {
+    const version = await addVersion((text) => text.replace('"Env":{', '"Env":{"STEPPE_APP_ASSETS":"{}",'));
+    await visitAs(ci, 'apps/shop@default?tab=releases', async (page) => {
+      await revert(row(page, new RegExp(`^v${version}\\D`)));
+      await page.getByText(/^Reverting /).waitFor();
+    });
+    expect((await currentJob()).Meta).toMatchObject({ steppe_deploy_helper: '3' });
+  });
+
+  test.each([
+    ['volume', '"Volumes":null', '"Volumes":{"data":{"Type":"host","Source":"steppe-shop--data"}}', /no longer exists/],
+    ['value', '"Env":{', '"Env":{"LOST":"${secret.env.LOST-1700000000000}",', /has lost the stored LOST/],
+  ])('refuses to revert to a release whose %s is lost', async (kind, before, after, refusal) => {
+    const mounts = kind === 'volume' ? '[{"Volume":"data","Destination":"/data"}]' : 'null';
+    const version = await addVersion((text) =>
+      text.replace(before, () => after).replace('"VolumeMounts":null', `"VolumeMounts":${mounts}`),
+    );
+    const use = async (page: Page): Promise<void> => {
+      await revert(row(page, new RegExp(`^v${version}\\D`)), /Return to all/);
+      await page.getByRole('alert').getByText(refusal).waitFor();
+    };
+    await visitAs(agent.token ?? '', 'apps/shop@default?tab=releases', use, { expected: /status of 400/ });
+  });
 
   test.each([
     ['list-jobs', 'apps', /Your token does not allow this/],

@@ -447,6 +447,7 @@ export const ROUTE_ROWS: readonly Row[] = [
   { method: 'DELETE', path: '/v1/steppe/app/x', status: 404, shows: 'app not found' },
   { method: 'PUT', path: '/v1/steppe/app/x/releases', body: '{}', status: 400, shows: 'Job must be specified' },
   { method: 'PUT', path: '/v1/steppe/app/x/stop', status: 404, shows: 'app not found' },
+  { method: 'PUT', path: '/v1/steppe/app/x/revert', body: '{"Version":0}', status: 404, shows: 'no app' },
   { method: 'PUT', path: '/v1/steppe/app/x/start', status: 404, shows: 'app not found' },
   { path: '/v1/uploads', type: JSON_TYPE, shows: '[]' },
   { method: 'PUT', path: '/v1/upload/x', status: 400, shows: 'size must be' },

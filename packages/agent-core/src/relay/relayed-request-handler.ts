@@ -96,10 +96,12 @@ export class RelayedRequestHandler implements RpcContribution {
     if (isLocal) throw apiError('PERMISSION_DENIED');
   }
 
-  /** Handles a request without a body that originates in this process. */
-  async dispatch(request: RelayRequest, { signal }: { readonly signal: AbortSignal }): Promise<EncodedReply> {
-    return (await this.#encodeReply(request, callOf(request, { body: noBody(), signal: () => signal }, asSecret)))
-      .encoded;
+  /** Handles a request that originates in this process. */
+  async dispatch(
+    request: RelayRequest,
+    { signal, body = noBody() }: { readonly signal: AbortSignal; readonly body?: AsyncIterable<Uint8Array> },
+  ): Promise<EncodedReply> {
+    return (await this.#encodeReply(request, callOf(request, { body, signal: () => signal }, asSecret))).encoded;
   }
 
   async #encodeReply(

@@ -443,6 +443,7 @@ export interface AgentSchedulerWorkerConfigRequest {
 
 export interface AgentSchedulerWorkerConfigResponse {
   enabled_schedulers: readonly string[];
+  hash: string;
   num_schedulers: number;
   server_id: string;
 }
@@ -5195,6 +5196,8 @@ export interface Paths {
         client_id?: string;
         /** Region of the named agent. Default: that of this agent. */
         region?: string;
+        /** Writes only if this is still current. */
+        hash?: string;
       };
       body: AgentSchedulerWorkerConfigRequest;
       reply: AgentSchedulerWorkerConfigResponse;
@@ -7603,6 +7606,20 @@ export interface Paths {
       reply: JobRegisterResponse;
     };
   };
+  '/v1/steppe/app/{name}/revert': {
+    /** Revert an app as `steppe app revert` does, with the requests and permissions of that command. */
+    put: {
+      parameters: {
+        name: string;
+        /** Namespace; `*` for all in lists. Default: `default`. */
+        namespace?: string;
+        /** Region that answers. Default: that of the agent. */
+        region?: string;
+      };
+      body: { JobModifyIndex?: number; KeepValues?: boolean; Version: number };
+      reply: { Remark: string; Warnings: string };
+    };
+  };
   '/v1/steppe/app/{name}/start': {
     /** Start an app, and resume its cron jobs. */
     put: {
@@ -8079,6 +8096,8 @@ export interface Paths {
         id: string;
         /** Namespace; `*` for all in lists. Default: `default`. */
         namespace?: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -8105,6 +8124,8 @@ export interface Paths {
         id: string;
         /** Namespace; `*` for all in lists. Default: `default`. */
         namespace?: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };
@@ -8256,6 +8277,8 @@ export interface Paths {
     put: {
       parameters: {
         /** Namespace; `*` for all in lists. Default: `default`. */ namespace?: string;
+        /** Writes only if the object still has this index. */
+        cas?: number;
         /** Region that answers. Default: that of the agent. */
         region?: string;
       };

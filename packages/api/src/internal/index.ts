@@ -25,6 +25,5 @@ export { readPurgeWarning } from './purge-warning.js';
 export { describeRelease, revertTarget } from './release-text.js';
 export { findActiveDeployment, reasonNotToRestart, restartUntilHealthy } from './restart-rules.js';
 export { sendSteppeOnly } from './steppe-only.js';
-export { findVolumeFault, sourcesOf, type VolumeFault } from './volume-fault.js';
 export { reportIn } from '../errors.js';
 export { fetchTransport } from '../fetch-transport.js';

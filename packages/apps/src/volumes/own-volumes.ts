@@ -1,11 +1,11 @@
 // This module checks that the volumes on which an app would start are the ones that hold its data.
-import { findVolumeFault, type VolumeFault } from '@steppe/api/internal';
 import { shellWord } from '@steppe/command-line';
 import { appError } from '../errors.js';
 import { parseStrings } from '../helper/json-strings.js';
 import type { AppSpec } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
 import { TERMS } from '../terms.js';
+import { findVolumeFault, type VolumeFault } from './volume-fault.js';
 import { keyOf, volumesNamed } from './volume-names.js';
 
 interface VolumeProblem {

@@ -1,9 +1,9 @@
 import type { ApiClient, HostVolumeStub } from '@steppe/api';
-import { sourcesOf } from '@steppe/api/internal';
 import { parseAppVolume } from '@steppe/domain/internal';
 import { createHash, randomBytes } from 'node:crypto';
 import type { Strings, VolumeMount } from '../record/app-spec.js';
 import type { AppState } from '../record/app-state.js';
+import { sourcesOf } from './volume-fault.js';
 
 export interface VolumePlan {
   readonly mounts: readonly VolumeMount[];

@@ -1,5 +1,11 @@
 import { defineContract, inNamespace } from '@steppe/http';
-import { flagParameter, inRequestedNamespace, inSomeNamespace, withFilters } from '@steppe/http/internal';
+import {
+  flagParameter,
+  inRequestedNamespace,
+  inSomeNamespace,
+  SERVER_OF_REGION,
+  withFilters,
+} from '@steppe/http/internal';
 import { FLAG, listOf, NAMESPACE } from '@steppe/http/schema';
 import { REGISTER_JOB } from '../jobs/collection-contract.js';
 import { COMMON } from '../jobs/common-contract.js';
@@ -9,8 +15,8 @@ import { defineResource } from '../resource.js';
 import { CAS, casParameter } from '../shared/cas-parameter.js';
 import { READ_JOBS, READ_NODES } from '../shared/permissions.js';
 import { APP_ERRORS } from './errors.js';
-import { RELEASE_BODY, UPDATE_BODY } from './requests.js';
-import { APP, INGRESS, ROUTES } from './schemas.js';
+import { RELEASE_BODY, REVERT_BODY, UPDATE_BODY } from './requests.js';
+import { APP, INGRESS, REVERTED, ROUTES } from './schemas.js';
 
 const REGISTER = inNamespace('submit-job', 'register-job');
 const BRIEF = {
@@ -68,6 +74,16 @@ export const APPS_API = defineResource({
       summary: 'Register the service job of an app, with the cron jobs that follow once it serves.',
       body: RELEASE_BODY,
       acl: withVolumeChecks(inSomeNamespace(REGISTER_JOB)),
+    }),
+    revert: defineContract({
+      ...JOB_WRITE,
+      path: '/v1/steppe/app/:name/revert',
+      summary: 'Revert an app as `steppe app revert` does, with the requests and permissions of that command.',
+      body: REVERT_BODY,
+      describes: { query: NAMESPACE, reply: REVERTED },
+      // Its own requests wait for turns, so it must not hold one. An older leader need not know the route either.
+      answeredBy: SERVER_OF_REGION,
+      acl: REGISTER,
     }),
     stop: defineContract({
       ...JOB_WRITE,

@@ -1,4 +1,4 @@
-import { INGRESS_JOB, isRoutedJob } from '@steppe/domain/internal';
+import { INGRESS_JOB, isRoutedJob, warningText } from '@steppe/domain/internal';
 import { empty, json } from '@steppe/http';
 import { namespaceOf } from '@steppe/http/internal';
 import { readIngressPolicy, requireApp, ROUTED_INSTANCES, type Apps, type StateReads } from '@steppe/region/internal';
@@ -25,15 +25,18 @@ import { readHeaders } from '../shared/read-headers.js';
 import { listQuery } from '../shared/read-options.js';
 import { readRows, resolveVisibleNamespaces } from '../shared/scheduling-reads.js';
 import { inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
+import type { AppReverter } from './app-reverter.js';
 import { encodeApp } from './app-shapes.js';
 import type { APPS_API } from './contract.js';
+import { appError } from './errors.js';
 import { IngressShapes } from './ingress-shapes.js';
-import { appKeyOf, RELEASE_BODY, UPDATE_BODY } from './requests.js';
+import { appKeyOf, RELEASE_BODY, REVERT_BODY, UPDATE_BODY } from './requests.js';
 
 interface AppHandlersDeps {
   readonly apps: Apps;
   readonly reads: StateReads;
   readonly state: StateStore;
+  readonly reverter: AppReverter | undefined;
 }
 
 const ROUTED: readonly WatchTarget[] = [
@@ -41,7 +44,7 @@ const ROUTED: readonly WatchTarget[] = [
   ROUTED_INSTANCES,
 ];
 
-export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
+export const appHandlers = ({ apps, reads, state, reverter }: AppHandlersDeps): HandlersOf<typeof APPS_API> => ({
   list: async (request) => {
     const named = namespaceOf(request.query);
     const read = await readRows(reads, request, [inNamespace({ table: APPS }, named)]);
@@ -77,6 +80,14 @@ export const appHandlers = ({ apps, reads, state }: AppHandlersDeps): HandlersOf
     const { job, ...options } = await RELEASE_BODY.read(request);
     await REGISTER_JOB.authorize(request, job.namespace);
     return jobWritten(await writeAsAuthor(request, (author) => apps.release(job, { ...options, ...author })));
+  },
+
+  revert: async (request) => {
+    const revert = { ...appKeyOf(request), ...(await REVERT_BODY.read(request)) };
+    if (reverter === undefined)
+      throw appError('APP_REQUEST_INVALID', 'this server cannot revert apps, so use `steppe app revert`');
+    const { remark, warnings } = await reverter(revert, request);
+    return json({ Remark: remark, Warnings: warningText(warnings) });
   },
 
   stop: async (request) => jobWritten(await apps.stop(appKeyOf(request))),

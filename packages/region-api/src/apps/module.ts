@@ -1,10 +1,11 @@
 import { TokenResolver } from '@steppe/acl/di';
 import { JobRegistry } from '@steppe/region';
 import { AppKeeper, Apps, CronFollower, JobAdmissions, OwnerKeeper, StateReads } from '@steppe/region/internal';
-import { Clock, namedLogger, provide, Startable } from '@steppe/runtime/di';
+import { Clock, namedLogger, optional, provide, Startable } from '@steppe/runtime/di';
 import { Leadership, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { JobSettings } from '../shared/tokens.js';
+import { AppReverter } from './app-reverter.js';
 import { APPS_API } from './contract.js';
 import { appHandlers } from './handlers.js';
 
@@ -36,5 +37,9 @@ export const appsModule = new ContainerModule(({ bind }) => {
     { state: StateStore, leadership: Leadership, clock: Clock, logger: namedLogger('nomad.apps') },
     (deps) => new OwnerKeeper(deps),
   );
-  provide(bind(APPS_API.handlers), { apps: Apps, reads: StateReads, state: StateStore }, appHandlers);
+  provide(
+    bind(APPS_API.handlers),
+    { apps: Apps, reads: StateReads, state: StateStore, reverter: optional(AppReverter) },
+    appHandlers,
+  );
 });

@@ -5,7 +5,7 @@ import { decodedBody, fieldsByLowerCaseName, namespaceOf, RequestBody } from '@s
 import { isObject } from '@steppe/values/internal';
 import { decodeRegister, readJobJson } from '../jobs/job-requests.js';
 import { appError } from './errors.js';
-import { RELEASE_REQUEST, UPDATE_REQUEST } from './schemas.js';
+import { RELEASE_REQUEST, REVERT_REQUEST, UPDATE_REQUEST } from './schemas.js';
 
 const KINDS = ['code', 'values', 'revert'] as const;
 const MAX_CRON_JOBS = 100;
@@ -21,6 +21,11 @@ const RELEASE_WIRE = wireSchema({
   revertsValues: flag('RevertValues'),
   commit: text('Commit'),
   claimedAuthor: text('Author'),
+});
+const REVERT_WIRE = wireSchema({
+  version: optional(integer('Version')),
+  keepValues: optional(flag('KeepValues')),
+  enforceIndex: optional(integer('JobModifyIndex')),
 });
 
 /** The service job of the app in the path of a request. */
@@ -81,6 +86,12 @@ export const RELEASE_BODY = new RequestBody({
       release: { ...details, kind, spec: specText(spec), cronJobs: crons.map((each) => each.job) },
     };
   },
+});
+
+export const REVERT_BODY = decodedBody(REVERT_REQUEST, (body) => {
+  const { version, ...options } = REVERT_WIRE.decode(jsonBody(body), 'Request');
+  check(version !== undefined, 'Version must name the job version to return to');
+  return { version, ...options };
 });
 
 function specText(spec: unknown): string {

@@ -91,6 +91,9 @@ export const RELEASE_REQUEST = objectOf(
   },
 );
 
+export const REVERT_REQUEST = objectOf({ Version: INTEGER }, { JobModifyIndex: INTEGER, KeepValues: FLAG });
+export const REVERTED = objectOf({ Remark: TEXT, Warnings: TEXT });
+
 const USE = objectOf({ Bytes: INTEGER, Domains: INTEGER, Routes: INTEGER });
 
 const SHARE = objectOf({

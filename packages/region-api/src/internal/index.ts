@@ -3,6 +3,7 @@
  * @packageDocumentation
  */
 export { ACL_ERRORS } from '../acl/errors.js';
+export { AppReverter, type AppRevert, type RevertCaller, type SubmittedRevert } from '../apps/app-reverter.js';
 export { CaRotation } from '../ca/ca-rotation.js';
 export type { CaReport, Rotation } from '../ca/server-ca.js';
 export { ROTATION, ServerCa } from '../ca/server-ca.js';

@@ -1,5 +1,5 @@
-import { isAppService, marksOf } from '#app-marks';
-import type { App, HostVolumeStub, Job } from '../generated/paths.js';
+import type { App, HostVolumeStub, Job } from '@steppe/api';
+import { isAppService, marksOf } from '@steppe/domain/apps/internal';
 
 /** Why an app must not start on one of its volumes. */
 export interface VolumeFault {
