@@ -30,7 +30,7 @@ test.each([
   const paths = [`cat/${id}?path=${FILE}`, `readat/${id}?path=${FILE}`, `logs/${id}?task=main&type=stdout&plain=true`];
   const urls = [...new Set([server, victim])].flatMap(({ url }) => paths.map((path) => `${url}/v1/client/fs/${path}`));
   const responses = await Promise.all(urls.map((url) => fetch(url, { headers: { 'Accept-Encoding': 'identity' } })));
-  const ends = responses.map(({ body }) =>
+  const ends = responses.map(async ({ body }) =>
     body?.pipeTo(new WritableStream()).then(
       () => 'complete',
       () => 'broken',
