@@ -1,7 +1,7 @@
 import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { describeRoutes, ROUTES, type ApiDocument } from '../src/http-reference.js';
-import { readNavigation } from '../src/navigation.js';
+import { linkNeighbours, readNavigation } from '../src/navigation.js';
 import { addressOf, renderPages } from '../src/pages.js';
 import { pathOnDisk, read } from '../src/repository.js';
 import { MINI_SEARCH, searchedPart } from '../src/search.js';
@@ -17,6 +17,7 @@ const sidebar = readNavigation({
     link: addressOf(path),
   })),
 });
+const neighbours = linkNeighbours(sidebar);
 const leads = sidebar[0]?.items ?? [];
 const [, description = ''] = /^# .+\n\n(.+?\.)/.exec(read('README.md')) ?? [];
 const frontPage = {
@@ -41,7 +42,11 @@ for (const [path, { title, html }] of pages) {
     .slice(1)
     .replace(/(?<=^|\/)$/, 'index.html')
     .replace(/html$/, 'md');
-  const frontMatter = JSON.stringify({ title, ...(path === 'README.md' && frontPage) });
+  const frontMatter = JSON.stringify({
+    title,
+    ...neighbours.get(addressOf(path)),
+    ...(path === 'README.md' && frontPage),
+  });
   const script = `<script setup>import html from ${JSON.stringify(`/${file}.txt?raw`)}</script>`;
   stage(file, `---\n${frontMatter}\n---\n${script}\n\n<div v-html="html"></div>\n`);
   stage(`${file}.txt`, html);
@@ -52,6 +57,7 @@ for (const path of copies) {
   stage(`public${addressOf(path)}`, path.endsWith('.ts') ? `\uFEFF${read(path)}` : readFileSync(pathOnDisk(path)));
 }
 stage('public/icon.svg', read('apps/console/src/icon.svg'));
+stage('definitions.json', JSON.stringify([...pages.values()].flatMap(({ definitions }) => definitions)));
 
 function stage(file: string, content: string | Buffer): void {
   mkdirSync(dirname(`${srcDir}/${file}`), { recursive: true });
@@ -70,6 +76,7 @@ export default {
   vite: {
     // The search index is one large chunk, which loads when the search opens.
     build: { chunkSizeWarningLimit: 4_000 },
+    resolve: { alias: { 'virtual:definitions': `${srcDir}/definitions.json` } },
     plugins: [
       {
         name: 'page-search',

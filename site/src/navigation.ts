@@ -35,4 +35,18 @@ export function readNavigation(children: Readonly<Record<string, readonly Item[]
   }));
 }
 
+/**
+ * The front matter that links each page to its neighbours. A page that is listed twice counts at its last place, which is in
+ * its own section. VitePress would take the shortcut at the top, and skip the page in that section.
+ */
+export function linkNeighbours(sidebar: readonly Item[]): ReadonlyMap<string | undefined, object> {
+  const flatten = ({ text, link, items = [] }: Item): readonly Item[] => [
+    ...(link === undefined ? [] : [{ text, link }]),
+    ...items.flatMap(flatten),
+  ];
+  const listed = sidebar.flatMap(flatten);
+  const pages = listed.filter((page) => page === listed.findLast(({ link }) => link === page.link));
+  return new Map(pages.map(({ link }, at) => [link, { prev: pages[at - 1] ?? false, next: pages[at + 1] ?? false }]));
+}
+
 const toHtml = (text: string): string => text.replaceAll('<', '&lt;').replaceAll(/`([^`]+)`/g, '<code>$1</code>');

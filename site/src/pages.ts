@@ -1,12 +1,16 @@
 // Renders the manual and all that it links to. VitePress gets finished HTML, so Vue never reads a page as a template.
 import { slug } from 'github-slugger';
 import { posix } from 'node:path';
-import { createMarkdownRenderer, disposeMdItInstance, type Token } from 'vitepress';
+import { createMarkdownRenderer, disposeMdItInstance, type MarkdownRenderer, type Token } from 'vitepress';
+import { copiedText } from './copied-text.js';
+import { markDefinitions } from './definitions.js';
+import type { Definition } from './ranking.js';
 import { exists, isDirectory, listManual, readAsMarkdown } from './repository.js';
 
 export interface Page {
   readonly title: string;
   readonly html: string;
+  readonly definitions: readonly Definition[];
 }
 
 interface Link {
@@ -52,6 +56,7 @@ export async function renderPages(
 ): Promise<{ pages: ReadonlyMap<string, Page>; copies: readonly string[] }> {
   const markdown = await createMarkdownRenderer('.', MARKDOWN, base);
   markdown.disable(['emoji', 'snippet', 'toc']);
+  offerCopies(markdown);
   const paths = new Set([...listManual(), ...generated.keys()]);
   const pages = new Map<string, Page>();
   const anchors = new Set<string>();
@@ -79,7 +84,9 @@ export async function renderPages(
     const tokens = markdown.parse(text, {});
     for (const token of tokens) visit(path, token);
     const title = /^# (.+)/m.exec(text)?.[1]?.replaceAll('`', '') ?? path;
-    pages.set(path, { title, html: withBreaks(markdown.renderer.render(tokens, markdown.options, {})) });
+    labelCells(tokens);
+    const definitions = markDefinitions(path, base + addressOf(path).slice(1), tokens);
+    pages.set(path, { title, definitions, html: withBreaks(markdown.renderer.render(tokens, markdown.options, {})) });
   }
   // VitePress would go on using this renderer.
   disposeMdItInstance();
@@ -89,6 +96,34 @@ export async function renderPages(
   );
   if (broken.length > 0) throw new Error(broken.map(({ from, href }) => `${from}: broken link to ${href}`).join('\n'));
   return { pages, copies: [...paths].filter((path) => COPIED.test(path)) };
+}
+
+/** VitePress copies the second element after the button, so a hidden element in that place decides what the clipboard gets. */
+function offerCopies({ renderer: { rules }, utils }: MarkdownRenderer): void {
+  const { fence } = rules;
+  rules.fence = (tokens, position, ...rest) => {
+    const { info = '', content = '' } = tokens[position] ?? {};
+    const html = fence(tokens, position, ...rest);
+    const text = copiedText(info, content);
+    if (text === undefined) return html;
+    if (text === '') return html.replace(/<button.*?<\/span>/, '');
+    // In the classes of shells, VitePress would also cut `> ` from the start of each line.
+    return html
+      .replace(/language-\w+/, 'language-console')
+      .replace('<pre', () => `<span class="copied-text" hidden>${utils.escapeHtml(text)}</span><pre`);
+  };
+}
+
+/** Gives each cell the title of its column, because a phone shows the cells of a row one below the other. */
+function labelCells(tokens: readonly Token[]): void {
+  let titles: string[] = [];
+  let cells = 0;
+  for (const [position, token] of tokens.entries()) {
+    if (token.type === 'table_open') [titles, cells] = [[], 0];
+    if (token.type === 'th_open')
+      titles.push(tokens[position + 1]?.children?.map(({ content }) => content).join('') ?? '');
+    if (token.type === 'td_open') token.attrSet('data-label', titles[cells++ % titles.length] ?? '');
+  }
 }
 
 /** Lets long keys and paths in tables wrap, which would otherwise push the last column out of sight. */

@@ -39,7 +39,7 @@ export function readAsMarkdown(path: string): string {
   }
   const ending = extname(path).slice(1).replace('mjs', 'js');
   const fence = '`'.repeat(8);
-  return `# \`${path}\`\n\n${fence}${LANGUAGES.has(ending) ? ending : 'text'}\n${read(path).trimEnd()}\n${fence}\n`;
+  return `# \`${path}\`\n\n${fence}${LANGUAGES.has(ending) ? ending : 'txt'}\n${read(path).trimEnd()}\n${fence}\n`;
 }
 
 /** A section for the README of a package, with links to the declarations of its public entries. */

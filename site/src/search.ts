@@ -56,5 +56,5 @@ export const MINI_SEARCH = {
 export function searchedPart(path: string, html: string): string {
   if (!path.endsWith('.md') || /^(?:bench\/results|test)\/|^docs\/(?:reference\/routes\/)?README/.test(path)) return '';
   const text = path.startsWith('docs/reference/routes/') ? html.replaceAll(/<table[^]*?<\/table>/g, '') : html;
-  return text.replaceAll(/<span class="lang">\w*<\/span>/g, '');
+  return text.replaceAll(/<span class="(?:lang|copied-text)"[^<]*<\/span>/g, '');
 }
