@@ -43,7 +43,7 @@ declare module 'minisearch' {
 }
 
 declare module 'virtual:definitions' {
-  const definitions: readonly import('./ranking.js').Definition[];
+  const definitions: unknown;
   export default definitions;
 }
 

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from '@jest/globals';
 import { createTempDirectory, Program } from '@steppe/testing';
 import { Marked } from 'marked';
-import { appendFileSync, cpSync, existsSync, readFileSync } from 'node:fs';
+import { appendFileSync, cpSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import type { Page } from 'playwright-core';
 import { ConsoleBrowser, PHONE } from '../console/console-page.js';
@@ -12,6 +12,8 @@ import { Cluster } from '../kit/cluster.js';
 import { finished, runProgram, steppePath } from '../kit/programs.js';
 import { AGENT_DOCUMENT } from '../openapi/agent-document.js';
 import { root } from '../workspace/workspace-dirs.js';
+import { copyAll, expectPastable, UNUSUAL_BLOCKS } from './copying.js';
+import { DEFINED_NAMES, findFirstResults } from './searching.js';
 
 const GENERATED: ReadonlySet<string> = new Set(['.git', '.cache', '.turbo', 'node_modules', 'dist', 'tarballs']);
 const LEADS = ['Agent API', 'Run the server', 'Use a package', 'Extend by DI'];
@@ -35,6 +37,20 @@ const SEARCHES = [
   ['add a route', 'extending/routes'],
 ] as const;
 
+/** What a user types without knowing the manual's words or a name's exact form, and the place that must come first. */
+const LOOSE_SEARCHES = {
+  'job pending': 'operating/troubleshooting.html#a-job-is-not-placed',
+  'my allocation stays queued': 'operating/troubleshooting.html#a-job-is-not-placed',
+  'exec into container': 'reference/commands.html#alloc-exec',
+  'open a shell in a running task': 'reference/commands.html#alloc-exec',
+  'nomad job run --check-index=3': 'reference/commands.html#job-run.-check-index',
+  bootstrap_exp: 'reference/configuration.html#server.bootstrap_expect',
+  data_dir: 'reference/configuration.html#identity-and-process.data_dir',
+  '/v1/job/:job_id/plan?diff=true': 'reference/routes/job.html#put-post-v1jobidplan',
+};
+const SMALL_PHONE = { viewport: { width: 375, height: 667 }, hasTouch: true };
+const CLIPBOARD = { permissions: ['clipboard-read', 'clipboard-write'] };
+
 const addressOf = (path: string): string => path.replace(/\.md$/, '.html').replace(/README\.html$/, '');
 const heading = (page: Page, name: string) => page.getByRole('heading', { name, level: 1 }).waitFor();
 
@@ -55,6 +71,7 @@ describeWith(CHROMIUM, 'Chromium is not installed')('the site of a fresh clone',
 
   beforeAll(async () => {
     cpSync(root, clone, { recursive: true, filter: (path) => path === root || !GENERATED.has(basename(path)) });
+    writeFileSync(join(clone, 'docs/unusual.md'), ['# Blocks', ...UNUSUAL_BLOCKS.keys()].join('\n\n'));
     expect(await npm('setup').exit).toBe(0);
     expect(existsSync(join(clone, 'site/node_modules'))).toBe(false);
   });
@@ -116,7 +133,7 @@ describeWith(CHROMIUM, 'Chromium is not installed')('the site of a fresh clone',
       const textOf = (html: string, selector: string): Promise<string[]> =>
         page.evaluate(`{
           const content = new DOMParser().parseFromString(${JSON.stringify(html)}, 'text/html').querySelector('${selector}');
-          for (const added of content.querySelectorAll('.lang, .header-anchor')) added.remove();
+          for (const added of content.querySelectorAll('.lang, .copied-text, .header-anchor')) added.remove();
           content.textContent.trim().split(/\\s+/);
         }`);
       for (const { path, anchors } of MANUAL) {
@@ -133,6 +150,103 @@ describeWith(CHROMIUM, 'Chromium is not installed')('the site of a fresh clone',
       await page.keyboard.press('Escape');
     }),
   );
+
+  test.each(Object.entries(DEFINED_NAMES))('finds the definition of each of the %s first', (_kind, names) =>
+    visit(`${url}docs/concepts/glossary.html`, async (page) => {
+      const results = await findFirstResults(
+        page,
+        names.map(({ query }) => query),
+      );
+      expect(results.length).toBeGreaterThan(100);
+      const misses = names.flatMap(({ query, fits }, at) =>
+        results[at] !== undefined && fits(results[at]) ? [] : [[query, results[at]]],
+      );
+      expect(misses).toEqual([]);
+    }),
+  );
+
+  test('understands other words for a task, and other forms of a name', () =>
+    visit(`${url}docs/concepts/glossary.html`, async (page) => {
+      const results = await findFirstResults(page, Object.keys(LOOSE_SEARCHES));
+      expect(results.map(({ href }) => href)).toEqual(
+        Object.values(LOOSE_SEARCHES).map((place) => `${url}docs/${place}`),
+      );
+    }));
+
+  test('opens a key at its row, which a phone shows together with its meaning', () =>
+    visit(
+      `${url}docs/concepts/glossary.html`,
+      async (page) => {
+        await search(page, 'bootstrap_expect');
+        await page.locator('a.result').first().click();
+        await heading(page, 'Configuration keys');
+        await page.waitForFunction(`{
+          const { top, right, bottom } = document.getElementById('server.bootstrap_expect').getBoundingClientRect();
+          top >= 0 && right <= innerWidth && bottom <= innerHeight;
+        }`);
+        for (const { path } of MANUAL.filter((each) => each.path.startsWith('docs/reference/'))) {
+          await page.goto(url + addressOf(path));
+          const hidden =
+            '[...document.querySelectorAll("td")].filter((cell) => cell.getBoundingClientRect().right > innerWidth).length';
+          expect([path, await page.evaluate(hidden)]).toEqual([path, 0]);
+        }
+      },
+      SMALL_PHONE,
+    ));
+
+  test('copies what can be pasted, from every block of the manual', () =>
+    visit(
+      url,
+      async (page) => {
+        for (const { path, samples } of MANUAL.filter((each) => each.samples.length > 0)) {
+          const copies = await copyAll(page, url + addressOf(path));
+          expect([path, copies.length]).toEqual([path, samples.length]);
+          for (const [at, sample] of samples.entries()) expectPastable(path, sample, copies[at]);
+        }
+      },
+      CLIPBOARD,
+    ));
+
+  test('copies unusual commands whole, with a button that needs no hovering', () =>
+    visit(
+      url,
+      async (page) => {
+        expect(await copyAll(page, `${url}docs/unusual.html`)).toEqual([...UNUSUAL_BLOCKS.values()]);
+        await page.mouse.move(0, 0);
+        await page.reload();
+        expect(await page.evaluate('getComputedStyle(document.querySelector("button.copy")).opacity')).toBe('1');
+      },
+      { ...CLIPBOARD, ...SMALL_PHONE },
+    ));
+
+  test('leads through every page of the sidebar, in the order of its sections', () =>
+    visit(`${url}docs/`, async (page) => {
+      const listed = await page.evaluate<string[]>(
+        '[...document.querySelectorAll(".VPSidebar a")].map((link) => link.href)',
+      );
+      const pages = listed.slice(LEADS.length);
+      for (const [at, address] of pages.entries()) {
+        const html = await (await fetch(address)).text();
+        const neighbours = ['prev', 'next'].map((side) => {
+          const href = new RegExp(`pager-link ${side}" href="(.+?)"`).exec(html)?.[1];
+          return href && new URL(href, url).href;
+        });
+        expect([address, ...neighbours]).toEqual([address, pages[at - 1], pages[at + 1]]);
+      }
+    }));
+
+  test('scrolls the sidebar to the current page, after loading and after following a link', () =>
+    visit(`${url}docs/reference/agent-api.html`, async (page) => {
+      const inSight = (name: string) =>
+        page.waitForFunction(`{
+          const item = [...document.querySelectorAll('.VPSidebarItem.is-active > .item')].at(-1);
+          const { x, y, height } = item?.getBoundingClientRect() ?? {};
+          item?.textContent === '${name}' && item.contains(document.elementFromPoint(x + 5, y + height / 2));
+        }`);
+      await inSight('Agent API');
+      await page.getByRole('link', { name: 'Run the server' }).first().click();
+      await inSight('A first job');
+    }));
 
   test('has a menu and a search on a phone, and no page scrolls sideways', () =>
     visit(
