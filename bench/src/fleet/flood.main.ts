@@ -2,12 +2,15 @@
 import { ownLoopbackHost } from '@steppe/testing';
 import { Agent } from 'node:http';
 import { setTimeout as pause } from 'node:timers/promises';
-import { call } from '../http-call.js';
+import { call, type Outcome } from '../http-call.js';
 import { PATIENCE_MS, type FloodSettings, type FloodTally } from './flood.js';
+import { RawCallers } from './raw-callers.js';
 
 /** A quarter of the default limit, because a busy server notices late that a caller has left. */
 const CONNECTIONS_PER_ADDRESS = 25;
 const TICK_MS = 10;
+/** A load that has fallen behind still reads its replies between its requests. */
+const MAX_PER_TICK = 500;
 const AFTER_FAILURE_MS = 1_000;
 /** The callers close idle connections before the servers do, so that no request meets a closing one. */
 const IDLE_MS = 5_000;
@@ -16,22 +19,28 @@ const { urls, token, path, body, seconds, pace } = JSON.parse(process.argv[2] ??
 const mostOpen = 'rate' in pace ? (pace.rate * PATIENCE_MS) / 1_000 : pace.connections;
 const addresses = Array.from({ length: Math.ceil(mostOpen / urls.length / CONNECTIONS_PER_ADDRESS) }, ownLoopbackHost);
 const agent = new Agent({ keepAlive: true, timeout: IDLE_MS });
+const writers = urls.map((url) => new RawCallers({ url, token, addresses, withinMs: PATIENCE_MS }));
 const tally: FloodTally = { sent: 0, accepted: 0, refusalsMs: [], connectionRefusals: 0, failures: {} };
 let open = 0;
 
-/** @param caller - chooses the server and the address */
-async function send(caller: number): Promise<boolean> {
-  tally.sent += 1;
-  open += 1;
+/** @param caller - chooses the server, and the address of a read */
+function ask(caller: number): Promise<Outcome> {
   const numbered = (text: string): string => text.replaceAll('{n}', `${tally.sent}`);
-  const { status, text, ms } = await call(`${urls[caller % urls.length]}${numbered(path)}`, {
+  const writer = writers[caller % urls.length];
+  if (body !== undefined && writer !== undefined) return writer.put(path, numbered(body));
+  return call(`${urls[caller % urls.length]}${numbered(path)}`, {
     token,
     agent,
-    body: body === undefined ? undefined : (JSON.parse(numbered(body)) as object),
     localAddress: addresses[Math.floor(caller / urls.length) % addresses.length] ?? '',
     withinMs: PATIENCE_MS,
     reading: 'drop',
   });
+}
+
+async function send(caller: number): Promise<boolean> {
+  tally.sent += 1;
+  open += 1;
+  const { status, text, ms } = await ask(caller);
   open -= 1;
   const cause = status === 0 ? text : `status ${status}`;
   if (status === 200) tally.accepted += 1;
@@ -45,7 +54,7 @@ async function sendAtRate(rate: number): Promise<void> {
   const requests: Promise<boolean>[] = [];
   while (requests.length < rate * seconds) {
     await pause(TICK_MS);
-    const due = rate * Math.min(elapsedSeconds(), seconds);
+    const due = Math.min(rate * Math.min(elapsedSeconds(), seconds), requests.length + MAX_PER_TICK);
     while (requests.length < due) requests.push(send(requests.length));
   }
   await Promise.all(requests);
