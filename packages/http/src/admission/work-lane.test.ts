@@ -186,6 +186,14 @@ describe('a flood', () => {
     expect(outcomes.filter((each) => each === 'refused').length).toBeGreaterThan(800);
   });
 
+  test('from many addresses keeps only a short queue once it is recognized', async () => {
+    const server = new Server({ queued: 400 });
+    let address = 0;
+    server.clock.setTicker(1, () => server.send(`a/${(address += 1) % 500}`));
+    await server.clock.advance(6_000);
+    expect(server.sent.filter(({ outcome }) => outcome === undefined).length).toBeLessThan(100);
+  });
+
   test.each([
     ['another token', 'a/1', 'b/1'],
     ['another address without a token', '/1', '/2'],

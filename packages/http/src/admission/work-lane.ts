@@ -52,6 +52,8 @@ const LONG_WAIT_FRACTION = 1 / 4;
  * make long turns of the event loop, of which every other request needs several.
  */
 const FLOODING_FRACTIONS = { read: 1 / 8, write: 1 / 4 };
+/** A flood gets this fraction of `queued`. */
+const FLOODING_QUEUE_FRACTION = 1 / 8;
 /** While requests wait, the lane checks their age and measures the load at this interval. */
 const SWEEP_MS = 250;
 /** Shared, because creating an error takes longer than the rest of a refusal. */
@@ -137,7 +139,8 @@ export class WorkLane {
     // Each waiting request holds a connection, so a fast flood must be recognized before it has opened thousands.
     const isFull = hasWaitedLong && this.waitingOf(sender) + this.#floods.heldBackOf(sender) >= queued;
     if (isFull || this.#floods.hasManyAbandoned(sender)) this.noteFlood(sender);
-    return hasWaitedLong && this.isFlooding(sender);
+    // A flood from many addresses has few requests at each, so their age alone would let it fill the queue again.
+    return (hasWaitedLong || this.waitingOf(sender) >= queued * FLOODING_QUEUE_FRACTION) && this.isFlooding(sender);
   }
 
   #refusal(sender: Sender): Error {

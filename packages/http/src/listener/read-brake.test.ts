@@ -17,7 +17,7 @@ function read(reads: number, msEach: number) {
 
 test.each([
   ['many quick reads', 1_000, 0.01],
-  ['a few slow reads', 100, 10],
+  ['a few slow reads', 30, 10],
 ])('keeps reading after %s', (_, reads, msEach) => {
   expect(read(reads, msEach)()).toBe(0);
 });

@@ -2,7 +2,7 @@ import type { Clock } from '@steppe/runtime';
 import type { Readable } from 'node:stream';
 
 /** Reading stops once a turn of the event loop has both taken this long and read from this many connections. */
-const LONG_TURN = { ms: 50, reads: 128 };
+const LONG_TURN = { ms: 50, reads: 32 };
 const RESUMED_PER_TURN = 64;
 
 interface Turn {
