@@ -3,10 +3,10 @@ import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { ReadBrake } from './read-brake.js';
 
-/** Reads from some of 200 idle connections in one turn of the event loop. */
+/** Reads from some of 600 idle connections in one turn of the event loop. */
 function read(reads: number, msEach: number) {
   let nowMs = 0;
-  const sockets = Array.from({ length: 200 }, () => new PassThrough().resume());
+  const sockets = Array.from({ length: 600 }, () => new PassThrough().resume());
   const brake = new ReadBrake({ clock: { monotonic: () => nowMs }, idleSockets: () => sockets });
   for (let left = reads; left > 0; left -= 1) {
     brake.noteRead();
@@ -25,6 +25,17 @@ test.each([
 test('stops reading in a long turn, and resumes some connections in each later one', async () => {
   const countPaused = read(150, 1);
   const counts = [countPaused()];
-  while (counts.length < 5) counts.push(await setImmediate().then(countPaused));
-  expect(counts).toEqual([200, 136, 72, 8, 0]);
+  while (counts.length < 4) counts.push(await setImmediate().then(countPaused));
+  expect(counts).toEqual([600, 344, 88, 0]);
+});
+
+test('does not count the time between the reads of two turns', async () => {
+  let nowMs = 0;
+  const sockets = Array.from({ length: 600 }, () => new PassThrough().resume());
+  const brake = new ReadBrake({ clock: { monotonic: () => nowMs }, idleSockets: () => sockets });
+  for (; nowMs < 150; nowMs += 1) brake.noteRead();
+  await setImmediate();
+  nowMs += 1_000;
+  for (let left = 100; left > 0; left -= 1) brake.noteRead();
+  expect(sockets[0]?.isPaused()).toBe(false);
 });

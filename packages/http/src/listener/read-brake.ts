@@ -1,15 +1,12 @@
 import type { Clock } from '@steppe/runtime';
 import type { Readable } from 'node:stream';
 
-/** Reading stops once a turn of the event loop has both taken this long and read from this many connections. */
-const LONG_TURN = { ms: 50, reads: 32 };
-const RESUMED_PER_TURN = 64;
-
-interface Turn {
-  readonly sinceMs: number;
-  reads: number;
-  hasBraked: boolean;
-}
+/**
+ * Reading stops once it has taken this long in one turn of the event loop, and concerned this many connections. With
+ * less time, the callers of a flood would open new connections while their old ones are not read.
+ */
+const LONG_READING = { ms: 100, reads: 32 };
+const RESUMED_PER_TURN = 256;
 
 export interface ReadBrakeDeps {
   readonly clock: Pick<Clock, 'monotonic'>;
@@ -25,7 +22,8 @@ export class ReadBrake {
   readonly #deps: ReadBrakeDeps;
   /** In the order in which they are resumed. */
   readonly #paused = new Set<Readable>();
-  #turn: Turn | undefined;
+  #reading: { readonly sinceMs: number; reads: number; hasBraked: boolean } | undefined;
+  #turnEnd: NodeJS.Immediate | undefined;
 
   constructor(deps: ReadBrakeDeps) {
     this.#deps = deps;
@@ -34,28 +32,22 @@ export class ReadBrake {
   /** Must be called for each request, and for the end of each connection. */
   readonly noteRead = (): void => {
     const { clock, idleSockets } = this.#deps;
-    const turn = this.#turn ?? this.#beginTurn();
-    turn.reads += 1;
-    if (turn.hasBraked || turn.reads < LONG_TURN.reads || clock.monotonic() - turn.sinceMs < LONG_TURN.ms) return;
-    turn.hasBraked = true;
-    for (const socket of idleSockets()) {
-      socket.pause();
-      this.#paused.add(socket);
-    }
+    const reading = (this.#reading ??= { sinceMs: clock.monotonic(), reads: 0, hasBraked: false });
+    this.#turnEnd ??= setImmediate(this.#endTurn);
+    reading.reads += 1;
+    if (reading.hasBraked || reading.reads < LONG_READING.reads) return;
+    if (clock.monotonic() - reading.sinceMs < LONG_READING.ms) return;
+    reading.hasBraked = true;
+    for (const socket of idleSockets()) this.#paused.add(socket.pause());
   };
 
-  #beginTurn(): Turn {
-    setImmediate(this.#endTurn);
-    return (this.#turn = { sinceMs: this.#deps.clock.monotonic(), reads: 0, hasBraked: false });
-  }
-
   readonly #endTurn = (): void => {
-    this.#turn = undefined;
+    this.#reading = undefined;
     let left = RESUMED_PER_TURN;
     for (const socket of this.#paused) {
-      if (left-- === 0) return void this.#beginTurn();
-      this.#paused.delete(socket);
-      socket.resume();
+      if (left-- === 0) break;
+      this.#paused.delete(socket.resume());
     }
+    this.#turnEnd = this.#paused.size === 0 ? undefined : setImmediate(this.#endTurn);
   };
 }
