@@ -19,6 +19,7 @@ const REWORDINGS: readonly (readonly [RegExp, string])[] = [
     /\b(?:exec|shell|ssh|command) in(?:to|side)? (?:\w+ ){0,2}(?:container|task|alloc|pod)|\b(?:docker|podman|kubectl) exec/i,
     'alloc exec',
   ],
+  [/^(?=.*\bleak)(?=.*\b(?:memory|worker|agent|server))/i, 'slow stuck growing agent'],
   [/^(?=.*\b(?:job|alloc|task))(?=.*\b(?:pending|queued|unschedulable))/i, 'job is not placed'],
 ];
 

@@ -99,6 +99,14 @@ test('a filter on what the list of jobs lacks needs the permission to read jobs'
   const guess = 'any TaskGroups as group { any group.Tasks as task { task.Env.PASSWORD matches "^a" } }';
   expect([await status(guess, 'author'), await status(guess, 'lister')]).toEqual([200, 403]);
   expect(await status('Status == "running" and Meta.team is nil', 'lister')).toBe(200);
+  const nightly = sampleJob('nightly', { Type: 'batch', Periodic: { Specs: ['0 3 * * *'], TimeZone: 'UTC' } });
+  await agent.put('/v1/jobs', { Job: nightly }, 'root');
+  const count = async (filter: string, token: string) =>
+    (await agent.get<readonly Row[]>(`/v1/jobs?prefix=nightly&filter=${encodeURIComponent(filter)}`, token)).length;
+  const zone = 'Periodic.TimeZone == "UTC"';
+  expect([await count(zone, 'author'), await count(zone, 'lister')]).toEqual([1, 0]);
+  expect(await count('Periodic == true', 'lister')).toBe(1);
+  await agent.request('/v1/job/nightly?purge=true', { method: 'DELETE', token: 'root' });
 });
 
 test('causes name other jobs and the values of nodes only to their readers', async () => {

@@ -125,7 +125,7 @@ describeWith(CHROMIUM, 'chromium is not installed')('an app in the console', () 
     await visitAs(ci, 'jobs/shop@default/versions', async (page) => {
       const first = page.getByRole('listitem').filter({ has: page.getByRole('heading', { name: 'Version 0' }) });
       await revert(first);
-      await page.getByText(/Reverting from version \d+ to the code of version 0\./).waitFor();
+      await page.getByText('The app already has the code of version 0, and its values stay as they are.').waitFor();
       expect(JSON.stringify(await currentJob())).toContain('KEY');
       await page.getByRole('heading', { name: `Version ${(await currentJob()).Version}` }).waitFor();
       await revert(first, /undo the changes to the stored KEY/);

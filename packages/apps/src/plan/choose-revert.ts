@@ -44,6 +44,11 @@ export function chooseRevert(app: DeployedApp, to: number | string | undefined, 
       `The app keeps no version ${isNumber ? wanted : `with the tag "${wanted}"`}. Name one that is revertible; ${LIST}.`,
     );
   if (version.Version === job.Version) throw appError('APP_REFUSED', `Version ${job.Version} is the current version.`);
+  if (keepsValues && isSameReleaseJob(withoutValues(version), withoutValues(job)))
+    return {
+      version,
+      remark: `The app already has the code of version ${version.Version}, and its values stay as they are.`,
+    };
   const release = releaseAt(record, version.Version);
   const origin = release === undefined ? version.Version : firstWithSame(app, release);
   const same = origin === version.Version || keepsValues ? '' : `, which has the code and values of version ${origin}`;

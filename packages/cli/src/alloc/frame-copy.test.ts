@@ -76,3 +76,23 @@ test('says when the lines exceed the limit', () => {
   largest.push({ data: Buffer.alloc(64 * 2 ** 20) });
   expect(largest.lastLines()).toMatchObject({ isCut: true, earlier: undefined });
 });
+
+test.each([
+  [[4, 5], 'false', { printed: 'ab', errors: 0, fails: false }],
+  [[4, 6], 'false', { printed: 'a\nb', errors: 1, fails: true }],
+  [[4, 6], 'true', { printed: 'a\nb', errors: 1, fails: false }],
+])('tells whether the log files %j, with follow=%s, leave a gap', async (numbers, follow, expected) => {
+  const result = { printed: '', errors: 0, fails: false };
+  const frames = numbers.map((number, at) =>
+    Buffer.from(JSON.stringify({ Data: btoa(at === 0 ? 'a' : 'b'), File: `logs/main.stdout.${number}` })),
+  );
+  const client = { download: async () => ({ body: frames }) };
+  const io = {
+    writeOut: (bytes: Uint8Array) => (result.printed += Buffer.from(bytes).toString()),
+    writeError: () => (result.errors += 1),
+    written: async () => undefined,
+  };
+  const copy = { path: '', query: { follow }, start: startPosition({}), signal: new AbortController().signal };
+  await copyFrames(client as unknown as ApiClient, copy, io as unknown as CliIo).catch(() => (result.fails = true));
+  expect(result).toEqual(expected);
+});

@@ -2,6 +2,7 @@ import { UnexpectedResponse, type ApiClient, type RequestParameters } from '@ste
 import { FrameReader } from '@steppe/log-stream';
 import { SystemClock } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
+import { LogPosition, OUTPUT_IS_MISSING } from '../job/logs/log-position.js';
 import type { CliIo } from '../shared/cli-io.js';
 import { Tail, TAIL_IS_CUT, WHOLE_FILE, type StartPosition } from './tail.js';
 
@@ -21,12 +22,17 @@ interface Copy {
   readonly ended?: AbortSignal;
 }
 
-/** Writes the content of a stream of frames until it ends or the signal aborts. */
+/**
+ * Writes the content of a stream of frames until it ends or the signal aborts.
+ * @throws at the end of a log that is not followed, if a part of it was deleted before it was read
+ */
 export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Promise<void> {
   const { path, query, write = io.writeOut, ended } = copy;
   const scope = new AbortScope({ signals: [copy.signal] });
   const { signal } = scope;
   const reader = new FrameReader();
+  const position = new LogPosition();
+  let hasGap = false;
   let { start } = copy;
   let tail: Tail | undefined;
   let earlier: StartPosition | undefined;
@@ -59,6 +65,12 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
       if (hasData) scope.clearDeadline();
       for (const frame of frames) {
         const { data, fileEvent } = frame;
+        if (position.advance(frame).hasGap) {
+          hasGap = true;
+          // The newline keeps the halves of two lines apart.
+          if (tail === undefined) write(Buffer.from('\n'));
+          io.writeError(`${OUTPUT_IS_MISSING}\n`);
+        }
         if (tail === undefined && data.length > 0) write(data);
         tail?.push(frame);
         // A heartbeat or an event shows that a followed file has no more.
@@ -84,6 +96,8 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
     endTail();
   }
   if (earlier !== undefined) await copyFrames(client, { ...copy, start: earlier }, io);
+  else if (hasGap && !isFollowing)
+    throw new Error('the log is incomplete, because it was rotated faster than it was read');
 }
 
 async function isEmpty(client: ApiClient, { path, query, signal }: Copy): Promise<boolean> {

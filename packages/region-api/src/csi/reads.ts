@@ -28,7 +28,7 @@ import {
   type CsiVolumeRow,
 } from '@steppe/state/internal';
 import { encodeAllocationStub } from '../allocations/allocation-shapes.js';
-import { filterRows, requireListedFields } from '../shared/filter-rows.js';
+import { filterRows, listedFields } from '../shared/filter-rows.js';
 import { jsonList } from '../shared/list-reply.js';
 import { shownAs, type Page } from '../shared/listing.js';
 import { READ_JOBS } from '../shared/permissions.js';
@@ -38,7 +38,7 @@ import { inNamespace, ofJob, onlyRows } from '../shared/watch-targets.js';
 import { unimplementedError } from '../unimplemented/errors.js';
 import { LIST_CSI_VOLUMES, READ_CSI_VOLUMES } from '../volumes/contract.js';
 import { volumeError } from '../volumes/errors.js';
-import { CSI_VOLUME_STUB, encodePlugin, encodePluginStub, encodeVolume, encodeVolumeStub } from './schemas.js';
+import { encodePlugin, encodePluginStub, encodeVolume, encodeVolumeStub } from './schemas.js';
 
 const PLUGIN_NODES: WatchTarget<Node> = {
   table: NODES,
@@ -111,7 +111,7 @@ export async function listVolumes(reads: StateReads, request: ApiRequest): Promi
         (pluginId === '' || volume.pluginId === pluginId) &&
         (nodeId === '' || isOnNode(read.value, volume, nodeId)),
       view: (volume, fields) => {
-        if (!mayRead(volume.namespace)) requireListedFields(fields, CSI_VOLUME_STUB);
+        if (!mayRead(volume.namespace)) return listedFields(stub(volume), fields, 'csi-read-volume');
         // A search by name does not need the claims and the plugin of every volume.
         return [...fields].every((field) => field === 'ID' || field === 'Name')
           ? { ID: volume.id, Name: volume.name }

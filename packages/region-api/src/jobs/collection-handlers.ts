@@ -5,7 +5,7 @@ import type { JobRegistry } from '@steppe/region';
 import { jobOfRow } from '@steppe/region/internal';
 import { EVALUATIONS, JOB_VERSIONS, JOBS } from '@steppe/state';
 import { ALLOCATIONS, JOB_CHILDREN, listSteps } from '@steppe/state/internal';
-import { requireListedFields } from '../shared/filter-rows.js';
+import { listedFields } from '../shared/filter-rows.js';
 import { shownAs } from '../shared/listing.js';
 import { LIST_JOBS, READ_JOBS } from '../shared/permissions.js';
 import { listQuery } from '../shared/read-options.js';
@@ -17,7 +17,6 @@ import { writeAsAuthor } from './job-author.js';
 import { REGISTER_BODY } from './job-requests.js';
 import { briefJobStub, jobStub, jobWritten } from './job-shapes.js';
 import { jobPrefixTargets } from './job-targets.js';
-import { JOB_STUB } from './schemas.js';
 
 interface CollectionHandlersDeps extends HealthDeps {
   readonly jobs: JobRegistry;
@@ -59,8 +58,9 @@ export function collectionHandlers(deps: CollectionHandlersDeps): RouteHandlers<
             {
               where: ({ namespace, id }) => isVisible(namespace) && id.startsWith(prefix ?? ''),
               view: (row, fields) => {
-                if (!mayRead(row.namespace)) requireListedFields(fields, JOB_STUB);
-                return JOB_WIRE.encodeFields(jobOfRow(snapshot, row), fields);
+                const job = jobOfRow(snapshot, row);
+                if (mayRead(row.namespace)) return JOB_WIRE.encodeFields(job, fields);
+                return listedFields(jobStub(snapshot, job, index, { withMeta: true }), fields, 'read-job');
               },
             },
           );

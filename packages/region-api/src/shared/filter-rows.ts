@@ -1,7 +1,6 @@
-import type { JsonSchema } from '@steppe/http/schema';
-import { regionError } from '@steppe/region/internal';
 import type { Steps } from '@steppe/runtime/internal';
 import { compileFilter } from '@steppe/state';
+import { SteppeError } from '@steppe/values';
 
 /**
  * Applies the `filter` parameter to the rows that a caller may see. Compiles nothing if there are none.
@@ -23,10 +22,14 @@ export function* filterRows<Row>(
 }
 
 /**
- * Refuses a filter on other fields than those of a list's items. With it, a caller that may only list could guess
- * their values, such as a password in the environment of a task.
+ * Returns the item of a list for the filter of a caller that may only list. With the whole object, that caller could
+ * guess any value, such as a password in the environment of a task.
+ * @param capability - what a filter on other fields needs
  * @throws PERMISSION_DENIED
  */
-export function requireListedFields(fields: ReadonlySet<string>, { properties = {} }: JsonSchema): void {
-  for (const field of fields) if (!Object.hasOwn(properties, field)) throw regionError('PERMISSION_DENIED');
+export function listedFields(item: object, fields: ReadonlySet<string>, capability: string): object {
+  const field = [...fields].find((each) => !Object.hasOwn(item, each));
+  if (field === undefined) return item;
+  const explanation = `the list has no field ${field}, and a filter on other fields needs ${capability}`;
+  throw new SteppeError({ code: 'PERMISSION_DENIED', explanation }, 'Permission denied');
 }

@@ -4,7 +4,7 @@ import { differences, rebased } from './entries.js';
 test('repeats the changes of a user in newer values', () => {
   const before = { user: 'ann', password: 'old', port: '1' };
   const mine = { user: 'ann', password: 'mine', host: 'oak' };
-  const theirs = { user: 'eve', password: 'theirs', port: '1', zone: 'eu' };
+  const theirs = { user: 'eve', password: 'old', zone: 'eu' };
   expect(rebased(differences(before, mine), theirs)).toEqual({
     user: 'eve',
     password: 'mine',
@@ -12,4 +12,9 @@ test('repeats the changes of a user in newer values', () => {
     zone: 'eu',
   });
   expect(differences({}, { toString: 'a' })).toEqual([{ key: 'toString', before: undefined, after: 'a' }]);
+});
+
+test.each([[{ policies: 'lister' }], [{}]])('does not undo the change of the same field to %j', (theirs) => {
+  const changes = differences({ policies: 'dev, lister' }, { policies: 'dev, lister, extra' });
+  expect(rebased(changes, theirs)).toBeUndefined();
 });

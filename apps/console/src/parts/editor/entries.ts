@@ -15,10 +15,14 @@ export function differences(before: Entries, after: Entries): readonly Differenc
     .filter((each) => each.before !== each.after);
 }
 
-/** Applies a user's changes to a newer version of the values. */
-export function rebased(changes: readonly Difference[], entries: Entries): Entries {
+/**
+ * Applies a user's changes to a newer version of the values.
+ * @returns `undefined` if that version has changed one of the same fields in another way, which this would undo
+ */
+export function rebased(changes: readonly Difference[], entries: Entries): Entries | undefined {
   const result = new Map(Object.entries(entries));
-  for (const { key, after } of changes) {
+  for (const { key, before, after } of changes) {
+    if (result.get(key) !== before && result.get(key) !== after) return undefined;
     if (after === undefined) result.delete(key);
     else result.set(key, after);
   }

@@ -88,6 +88,8 @@ export function useEditor<V>(options: EditorOptions<V>): Editor<V> {
     setEdit(undefined);
   };
   const hasConflict = isDeleted ? base !== undefined : isChanged && hasMoved && !isSame(mine, theirs);
+  const merged =
+    isDeleted || mine === undefined || base === undefined ? undefined : rebased(differences(base, mine), theirs);
   const conflict: Conflict = {
     kind,
     isDeleted,
@@ -95,10 +97,7 @@ export function useEditor<V>(options: EditorOptions<V>): Editor<V> {
     keepYours:
       isDeleted && !isRecreatable ? undefined : () => setEdit({ base: isDeleted ? undefined : theirs, values }),
     takeTheirs: isDeleted ? undefined : discard,
-    merge:
-      isDeleted || mine === undefined || base === undefined
-        ? undefined
-        : () => setEdit({ base: theirs, values: valuesOf(rebased(differences(base, mine), theirs)) }),
+    merge: merged && (() => setEdit({ base: theirs, values: valuesOf(merged) })),
   };
   const change = (next: V): void =>
     setEdit({ base: kept === undefined || (!hasConflict && !isDeleted) ? theirs : kept.base, values: next });

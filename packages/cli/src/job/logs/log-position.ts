@@ -1,5 +1,7 @@
 import type { StreamFrame } from '@steppe/log-stream';
 
+export const OUTPUT_IS_MISSING = 'output is missing here: it was rotated away before it could be read';
+
 /** The end of the part of a task's log that has been read. It stays valid when the log is rotated. */
 export class LogPosition {
   #file = 0;

@@ -7,7 +7,7 @@ import { errorMessage } from '@steppe/values';
 import { Tail, TAIL_IS_CUT, type StartPosition } from '../../alloc/tail.js';
 import type { LogChanges } from './log-changes.js';
 import type { LogOutput } from './log-output.js';
-import { LogPosition } from './log-position.js';
+import { LogPosition, OUTPUT_IS_MISSING } from './log-position.js';
 import type { LogRequests } from './log-requests.js';
 import type { LogSource } from './log-sources.js';
 
@@ -198,7 +198,7 @@ export class TaskLog {
       const { bytes, hasGap } = this.#position.advance(frame);
       if (hasGap) {
         output.flush();
-        output.notify('output is missing here: it was rotated away before it could be read');
+        output.notify(OUTPUT_IS_MISSING);
       }
       if (bytes.length === 0) continue;
       this.#idleReads = 0;
