@@ -162,10 +162,12 @@ async function recordChecks(method: string, path: string): Promise<ReadonlySet<s
 const REGISTRATION_OVERRIDE =
   /^PUT \/v1\/(jobs|steppe\/app\/:name\/(releases|start)|job\/:id\+(\/(revert|periodic|dispatch).*)?|deployment\/.*): Mgmt$/;
 
-/** These need a variable's event, a stored job with volumes, a plugin, a failed placement, a node with allocations, or a directory of a node, which other tests set up. */
+/** These need a filter, a variable's event, a stored job with volumes, a plugin, a failed placement, a node with allocations, or a directory of a node, which other tests set up. */
 const UNREACHED = [
   'GET /v1/event/stream: list',
+  'GET /v1/jobs: read-job',
   'GET /v1/plugin/csi/:id+: read-job',
+  'GET /v1/volumes: read-job',
   'PUT /v1/job/:id+/plan: read-job',
   'PUT /v1/node/:id/evict: read-job list',
   ...['GET ', 'GET /archive', 'PUT /archive', 'DELETE /archive', 'PUT /hold', 'DELETE /hold'].map(

@@ -23,7 +23,7 @@ export class ReadBrake {
   /** In the order in which they are resumed. */
   readonly #paused = new Set<Readable>();
   #reading: { readonly sinceMs: number; reads: number; hasBraked: boolean } | undefined;
-  #turnEnd: NodeJS.Immediate | undefined;
+  #awaitsTurnEnd = false;
 
   constructor(deps: ReadBrakeDeps) {
     this.#deps = deps;
@@ -33,7 +33,7 @@ export class ReadBrake {
   readonly noteRead = (): void => {
     const { clock, idleSockets } = this.#deps;
     const reading = (this.#reading ??= { sinceMs: clock.monotonic(), reads: 0, hasBraked: false });
-    this.#turnEnd ??= setImmediate(this.#endTurn);
+    this.#awaitTurnEnd();
     reading.reads += 1;
     if (reading.hasBraked || reading.reads < LONG_READING.reads) return;
     if (clock.monotonic() - reading.sinceMs < LONG_READING.ms) return;
@@ -41,13 +41,18 @@ export class ReadBrake {
     for (const socket of idleSockets()) this.#paused.add(socket.pause());
   };
 
+  #awaitTurnEnd(): void {
+    if (!this.#awaitsTurnEnd) setImmediate(this.#endTurn);
+    this.#awaitsTurnEnd = true;
+  }
+
   readonly #endTurn = (): void => {
-    this.#reading = undefined;
+    [this.#reading, this.#awaitsTurnEnd] = [undefined, false];
     let left = RESUMED_PER_TURN;
     for (const socket of this.#paused) {
       if (left-- === 0) break;
       this.#paused.delete(socket.resume());
     }
-    this.#turnEnd = this.#paused.size === 0 ? undefined : setImmediate(this.#endTurn);
+    if (this.#paused.size > 0) this.#awaitTurnEnd();
   };
 }

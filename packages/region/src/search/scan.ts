@@ -1,8 +1,5 @@
 import type { Steps } from '@steppe/runtime/internal';
 
-/** Looking at the clock takes longer than a row does. */
-const STEP_ROWS = 16;
-
 /** The items that are picked from rows. A search can pause at any row, even if it picks none for a long time. */
 export class Scan<T> implements Iterable<T> {
   /** For each row, its item or `undefined`. */
@@ -33,9 +30,8 @@ export function* firstOf<T>(
   limit: number,
 ): Steps<{ readonly items: readonly T[]; readonly isTruncated: boolean }> {
   const items: T[] = [];
-  let rows = 0;
   for (const item of picksOf(all)) {
-    if ((rows += 1) % STEP_ROWS === 0) yield;
+    yield;
     if (item === undefined) continue;
     if (items.length === limit) return { items, isTruncated: true };
     items.push(item);
