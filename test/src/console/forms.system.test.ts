@@ -51,11 +51,26 @@ describeWith(CHROMIUM, 'chromium is not installed')('the forms of the console', 
       await setPolicy('team', READ);
       await alert(page, 'Someone else has changed this policy');
       expect(await page.getByRole('button', { name: 'Save policy' }).isDisabled()).toBe(true);
+      expect(await page.getByRole('button', { name: 'Keep yours' }).count()).toBe(0);
       await press(page, 'Apply your changes to theirs');
       await press(page, 'Save policy');
       await page.getByText('Policy saved.').waitFor();
     });
     expect(await agent.json('/v1/acl/policy/team')).toMatchObject({ Description: 'Ours', Rules: READ });
+  });
+
+  test('keeps only the own fields if a colleague has changed one of them too', async () => {
+    await setPolicy('both', WRITE);
+    await visitAs(root, 'access?tab=policies&policy=both', async (page) => {
+      await field(page, 'Description').fill('Ours');
+      await agent.put('/v1/acl/policy/both', { Name: 'both', Description: 'Theirs', Rules: READ });
+      await alert(page, 'Someone else has changed this policy');
+      expect(await page.getByRole('button', { name: 'Apply your changes to theirs' }).count()).toBe(0);
+      await press(page, 'Keep yours');
+      await press(page, 'Save policy');
+      await page.getByText('Policy saved.').waitFor();
+    });
+    expect(await agent.json('/v1/acl/policy/both')).toMatchObject({ Description: 'Ours', Rules: READ });
   });
 
   const named = (Name: string) => [{ Name }];

@@ -294,6 +294,15 @@ describe('alloc logs', () => {
     });
   });
 
+  test('-f fails if the agent ends the stream of a running task', async () => {
+    const { run } = await start({ [LOGS]: () => ({ body: frame('1\n') }) });
+    expect(await run('alloc logs', ['-f', '-stdout', ALLOC_ID])).toEqual({
+      code: 1,
+      out: '1\n',
+      error: 'Error reading logs: the agent has ended the stream, perhaps because it stops\n',
+    });
+  });
+
   test('-f writes both streams to separate outputs until the allocation has ended and all output has arrived', async () => {
     const late = new PassThrough();
     const { run } = await start({
@@ -412,7 +421,7 @@ describe('alloc fs', () => {
       out: '2\n3\n',
       error: 'file truncated\nfile deleted\n',
     });
-    expect(seen().at(-2)).toContain('follow=true');
+    expect(seen().at(-1)).toContain('follow=true');
   });
 
   test('reports a file that cannot be read', async () => {

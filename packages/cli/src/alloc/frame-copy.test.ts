@@ -27,9 +27,14 @@ async function tail(file: string, n: number, { frameBytes = 65_536, later = '', 
       yield encodeFrame({ data, fileEvent: '', offset: 0 });
     }
     if (later !== '' && follows === follow) yield encodeFrame({ data: Buffer.from(later), fileEvent: '', offset: 0 });
+    if (follows === 'true') yield encodeFrame({ data: Buffer.alloc(0), fileEvent: 'file deleted', offset: 0 });
   }
   const client = { download: async (_: string, range: Range) => ({ body: frames(range) }) };
-  const io = { writeOut: (bytes: Uint8Array) => printed.push(bytes), written: async () => undefined };
+  const io = {
+    writeOut: (bytes: Uint8Array) => printed.push(bytes),
+    writeError: () => undefined,
+    written: async () => undefined,
+  };
   const start = startPosition({ n });
   const copy = { path: '', query: { follow }, start, signal: new AbortController().signal };
   await copyFrames(client as unknown as ApiClient, copy, io as unknown as CliIo);
@@ -80,13 +85,15 @@ test('says when the lines exceed the limit', () => {
 test.each([
   [[4, 5], 'false', { printed: 'ab', errors: 0, fails: false }],
   [[4, 6], 'false', { printed: 'a\nb', errors: 1, fails: true }],
-  [[4, 6], 'true', { printed: 'a\nb', errors: 1, fails: false }],
+  [[4, 6], 'true', { printed: 'a\nb', errors: 2, fails: false }],
 ])('tells whether the log files %j, with follow=%s, leave a gap', async (numbers, follow, expected) => {
   const result = { printed: '', errors: 0, fails: false };
   const frames = numbers.map((number, at) =>
     Buffer.from(JSON.stringify({ Data: btoa(at === 0 ? 'a' : 'b'), File: `logs/main.stdout.${number}` })),
   );
-  const client = { download: async () => ({ body: frames }) };
+  const client = {
+    download: async () => ({ body: [...frames, Buffer.from(follow === 'true' ? '{"FileEvent":"file deleted"}' : '')] }),
+  };
   const io = {
     writeOut: (bytes: Uint8Array) => (result.printed += Buffer.from(bytes).toString()),
     writeError: () => (result.errors += 1),

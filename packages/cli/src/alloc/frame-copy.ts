@@ -32,7 +32,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
   const { signal } = scope;
   const reader = new FrameReader();
   const position = new LogPosition();
-  let hasGap = false;
+  let [hasGap, isDeleted] = [false, false];
   let { start } = copy;
   let tail: Tail | undefined;
   let earlier: StartPosition | undefined;
@@ -77,6 +77,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
         if (tail?.isFull === true || (isFollowing && data.length === 0)) endTail();
         if (isDone()) break;
         if (fileEvent !== '') io.writeError(`${fileEvent}\n`);
+        isDeleted = fileEvent === 'file deleted';
       }
       if (isDone()) break;
       clearTimeout(quiet);
@@ -86,7 +87,7 @@ export async function copyFrames(client: ApiClient, copy: Copy, io: CliIo): Prom
       if (hasData) awaitSilence();
     }
     if (!isDone()) reader.end();
-    if (!isDone() && isFollowing) await throwIfDenied(client, copy);
+    if (!isDone() && isFollowing && !isDeleted) await throwEarlyEnd(client, copy);
   } catch (error) {
     // An interrupt aborts requests, so their errors are expected.
     if (!signal.aborted) throw error;
@@ -108,11 +109,12 @@ async function isEmpty(client: ApiClient, { path, query, signal }: Copy): Promis
   return true;
 }
 
-/** A stream ends silently when its token loses the permission; a second request gets the error. */
-async function throwIfDenied(client: ApiClient, copy: Copy): Promise<void> {
+/** A stream ends silently when its agent stops, or its token loses the permission, which a second request shows. */
+async function throwEarlyEnd(client: ApiClient, copy: Copy): Promise<never> {
   try {
     await isEmpty(client, copy);
   } catch (error) {
     if (error instanceof UnexpectedResponse && error.status === 403) throw error;
   }
+  throw new Error('the agent has ended the stream, perhaps because it stops');
 }

@@ -211,6 +211,9 @@ function equals(found: unknown, { text }: FilterValue, selector: Selector): bool
       if (value === undefined) throw notApplicable(selector, `is a boolean, but ${JSON.stringify(text)} is not`);
       return found === value;
     }
+    case 'bigint':
+      if (!/^[+-]?\d+$/.test(text)) throw notApplicable(selector, `is an integer, but ${JSON.stringify(text)} is not`);
+      return found === BigInt(text);
     case 'number': {
       if (!/^[+-]?(\d+(\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(text)) {
         throw notApplicable(selector, `is a number, but ${JSON.stringify(text)} is not`);

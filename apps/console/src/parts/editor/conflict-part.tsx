@@ -31,7 +31,10 @@ export function ConflictPart({ of: conflict, showKey = inWords, showValue = plai
   const title = `Someone else has ${isDeleted ? 'deleted' : 'changed'} this ${kind}`;
   return (
     <Callout tone="warning" title={<span role="alert">{title}</span>}>
-      <p>Your changes are not saved.{isDeleted ? '' : ' Choose which version to keep.'}</p>
+      <p>
+        Your changes are not saved.
+        {isDeleted || merge !== undefined ? '' : ' Keeping yours undoes their change of the same fields.'}
+      </p>
       {differences.length === 0 ? null : (
         <DataTable<Difference>
           caption="Differences"

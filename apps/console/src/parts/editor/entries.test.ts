@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { differences, rebased } from './entries.js';
+import { collide, differences, rebased } from './entries.js';
 
 test('repeats the changes of a user in newer values', () => {
   const before = { user: 'ann', password: 'old', port: '1' };
@@ -14,7 +14,7 @@ test('repeats the changes of a user in newer values', () => {
   expect(differences({}, { toString: 'a' })).toEqual([{ key: 'toString', before: undefined, after: 'a' }]);
 });
 
-test.each([[{ policies: 'lister' }], [{}]])('does not undo the change of the same field to %j', (theirs) => {
+test.each([[{ policies: 'lister' }], [{}]])('tells that the same field has become %j', (theirs) => {
   const changes = differences({ policies: 'dev, lister' }, { policies: 'dev, lister, extra' });
-  expect(rebased(changes, theirs)).toBeUndefined();
+  expect([collide(changes, theirs), collide(changes, { policies: 'dev, lister', name: 'new' })]).toEqual([true, false]);
 });

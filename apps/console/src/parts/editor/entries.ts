@@ -15,14 +15,16 @@ export function differences(before: Entries, after: Entries): readonly Differenc
     .filter((each) => each.before !== each.after);
 }
 
-/**
- * Applies a user's changes to a newer version of the values.
- * @returns `undefined` if that version has changed one of the same fields in another way, which this would undo
- */
-export function rebased(changes: readonly Difference[], entries: Entries): Entries | undefined {
+/** Whether a newer version of the values has changed one of the user's fields in another way. */
+export function collide(changes: readonly Difference[], entries: Entries): boolean {
+  const current = new Map(Object.entries(entries));
+  return changes.some(({ key, before, after }) => current.get(key) !== before && current.get(key) !== after);
+}
+
+/** Applies a user's changes to a newer version of the values. */
+export function rebased(changes: readonly Difference[], entries: Entries): Entries {
   const result = new Map(Object.entries(entries));
-  for (const { key, before, after } of changes) {
-    if (result.get(key) !== before && result.get(key) !== after) return undefined;
+  for (const { key, after } of changes) {
     if (after === undefined) result.delete(key);
     else result.set(key, after);
   }

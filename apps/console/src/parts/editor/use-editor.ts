@@ -2,7 +2,7 @@ import { UnexpectedResponse } from '@steppe/api';
 import { useState } from 'preact/hooks';
 import { UNSAVED, useLeaveGuard } from '../../data/leave-guard.js';
 import { refreshAll } from '../../data/live-query.js';
-import { differences, rebased, type Difference, type Entries } from './entries.js';
+import { collide, differences, rebased, type Difference, type Entries } from './entries.js';
 
 /** Converts the values of a form that are not a flat record, so that they can be compared. */
 export interface Notation<V> {
@@ -88,16 +88,18 @@ export function useEditor<V>(options: EditorOptions<V>): Editor<V> {
     setEdit(undefined);
   };
   const hasConflict = isDeleted ? base !== undefined : isChanged && hasMoved && !isSame(mine, theirs);
-  const merged =
-    isDeleted || mine === undefined || base === undefined ? undefined : rebased(differences(base, mine), theirs);
+  const changes = isDeleted || mine === undefined || base === undefined ? undefined : differences(base, mine);
+  // Only the user's own changes are kept, so that a field that the user has not touched never undoes a colleague's work.
+  const keep = (): void =>
+    setEdit({ base: isDeleted ? undefined : theirs, values: changes ? valuesOf(rebased(changes, theirs)) : values });
+  const canMerge = changes !== undefined && !collide(changes, theirs);
   const conflict: Conflict = {
     kind,
     isDeleted,
     differences: isDeleted || mine === undefined ? [] : differences(theirs, mine),
-    keepYours:
-      isDeleted && !isRecreatable ? undefined : () => setEdit({ base: isDeleted ? undefined : theirs, values }),
+    keepYours: canMerge || (isDeleted && !isRecreatable) ? undefined : keep,
     takeTheirs: isDeleted ? undefined : discard,
-    merge: merged && (() => setEdit({ base: theirs, values: valuesOf(merged) })),
+    merge: canMerge ? keep : undefined,
   };
   const change = (next: V): void =>
     setEdit({ base: kept === undefined || (!hasConflict && !isDeleted) ? theirs : kept.base, values: next });

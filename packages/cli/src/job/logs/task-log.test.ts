@@ -2,8 +2,9 @@ import { expect, test } from '@jest/globals';
 import type { StreamFrame } from '@steppe/log-stream';
 import { onAbort, type AbortScope } from '@steppe/runtime/internal';
 import { SimClock } from '@steppe/testing';
-import { PassThrough } from 'node:stream';
+import { PassThrough, Readable } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
+import { WHOLE_FILE } from '../../alloc/tail.js';
 import { LogChanges } from './log-changes.js';
 import { TaskLog } from './task-log.js';
 
@@ -82,4 +83,30 @@ test('streams and polls the logs of a node that reports no changes', async () =>
   const { during } = follow({ isOldNode: true });
   expect(await during(10)).toMatchObject({ watches: 1 });
   expect(await during(40)).toEqual({ reads: 70, watches: 0, open: 3 });
+});
+
+test.each([
+  [[4, 5], true],
+  [[4, 6], false],
+])('the files %j are a whole log: %p', async (numbers, isWhole) => {
+  const frames = numbers.map((at) => ({ file: `main.stdout.${at}`, data: Buffer.from('a'), offset: 0, fileEvent: '' }));
+  const requests = {
+    canStream: false,
+    stream: () => Readable.from([]),
+    streamChanges: () => Readable.from([]),
+    read: <T>(_query: unknown, _options: unknown, consume: (all: AsyncIterable<StreamFrame>) => Promise<T>) =>
+      consume(Readable.from(frames)),
+  };
+  const [clock, { signal }] = [new SimClock(), new AbortController()];
+  const output = { write: async () => undefined, flush: () => undefined, notify: () => undefined };
+  const query = { id: 'a', namespace: 'default', task: 'main', type: 'stdout' } as const;
+  const source = { query, name: () => '', jobId: 'j', nodeId: 'n', nodeName: 'n', end: '' } as const;
+  const log = new TaskLog(source, WHOLE_FILE, {
+    requests,
+    changes: new LogChanges(requests, clock),
+    clock,
+    output,
+    signal,
+  });
+  expect(await log.print()).toBe(isWhole);
 });

@@ -40,6 +40,7 @@ export class TaskLog {
   #tail: StartPosition | undefined;
   #stream: AbortScope | undefined;
   #isRemoved = false;
+  #hasGap = false;
   #failures = 0;
   #idleReads = 0;
   #changedAtMs = -Infinity;
@@ -63,13 +64,13 @@ export class TaskLog {
     this.#pause.wake();
   }
 
-  /** Prints the existing output. @returns whether it could be read @throws if the token may not read it */
+  /** Prints the existing output. @returns whether all of it could be read @throws if the token may not read it */
   async print(): Promise<boolean> {
     const { clock, output, signal } = this.#deps;
     try {
       const isRetryable = (error: unknown): boolean => statusOf(error) === 429;
       await retry({ clock, backoff: RETRY, maxAttempts: 6, isRetryable }, () => this.#readToEnd());
-      return true;
+      return !this.#hasGap;
     } catch (error) {
       if (signal.aborted || statusOf(error) === 403) throw error;
       output.notify(this.#describe(error));
@@ -197,6 +198,7 @@ export class TaskLog {
     for await (const frame of frames) {
       const { bytes, hasGap } = this.#position.advance(frame);
       if (hasGap) {
+        this.#hasGap = true;
         output.flush();
         output.notify(OUTPUT_IS_MISSING);
       }
