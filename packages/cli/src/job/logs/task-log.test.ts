@@ -2,7 +2,7 @@ import { expect, test } from '@jest/globals';
 import type { StreamFrame } from '@steppe/log-stream';
 import { onAbort, type AbortScope } from '@steppe/runtime/internal';
 import { SimClock } from '@steppe/testing';
-import { PassThrough, Readable } from 'node:stream';
+import { PassThrough } from 'node:stream';
 import { setImmediate } from 'node:timers/promises';
 import { WHOLE_FILE } from '../../alloc/tail.js';
 import { LogChanges } from './log-changes.js';
@@ -90,12 +90,15 @@ test.each([
   [[4, 6], false],
 ])('the files %j are a whole log: %p', async (numbers, isWhole) => {
   const frames = numbers.map((at) => ({ file: `main.stdout.${at}`, data: Buffer.from('a'), offset: 0, fileEvent: '' }));
+  async function* all(): AsyncGenerator<StreamFrame> {
+    yield* frames;
+  }
   const requests = {
     canStream: false,
-    stream: () => Readable.from([]),
-    streamChanges: () => Readable.from([]),
-    read: <T>(_query: unknown, _options: unknown, consume: (all: AsyncIterable<StreamFrame>) => Promise<T>) =>
-      consume(Readable.from(frames)),
+    stream: all,
+    streamChanges: all,
+    read: <T>(_query: unknown, _options: unknown, consume: (read: AsyncIterable<StreamFrame>) => Promise<T>) =>
+      consume(all()),
   };
   const [clock, { signal }] = [new SimClock(), new AbortController()];
   const output = { write: async () => undefined, flush: () => undefined, notify: () => undefined };
