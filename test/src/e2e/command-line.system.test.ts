@@ -233,7 +233,7 @@ describe('snapshots', () => {
 
     const told = await finished(steppe('operator', 'snapshot', 'inspect', file));
     expect(told.text).toMatch(
-      /^ID +=.*\nCreated +=.*T.*Z\nSize +=.*B\nIndex +=.*\nTerm += 1\nVersion +=.*\n\nType +Count +Size\nnodes +1 +\S+ \S*B\nnode_secrets +1 +\S+ \S*B\n(?:[\w.]+ +\d+ +\S+ \S*B\n)+Total +\d+ +\S+ \S*B\n$/,
+      /^ID +=.*\nCreated +=.*T.*Z\nSize +=.*B\nIndex +=.*\nTerm += 1\nVersion +=.*\n\nType +Count +Size\nsigning_keys +1 +\S+ \S*B\nnodes +1 +\S+ \S*B\nnode_secrets +1 +\S+ \S*B\n(?:[\w.]+ +\d+ +\S+ \S*B\n)+Total +\d+ +\S+ \S*B\n$/,
     );
     expect(told.code).toBe(0);
     const json = await finished(steppe('operator', 'snapshot', 'inspect', '-json', file));
