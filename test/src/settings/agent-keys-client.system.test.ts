@@ -184,7 +184,8 @@ test('disable_remote_exec refuses commands and actions beside tasks', async () =
 });
 
 test('user.blacklist and env.blacklist work like their newer names', async () => {
-  const options = '"user.blacklist" = "nobody" "user.checked_drivers" = "raw_exec" "env.allowlist" = "A,B" "env.blacklist" = "A"';
+  const options =
+    '"user.blacklist" = "nobody" "user.checked_drivers" = "raw_exec" "env.allowlist" = "A,B" "env.blacklist" = "A"';
   const node = await embedSingleNode(cluster, `client { options { ${options} } }`, {
     machine: { environment: { A: 'a', B: 'b' } },
   });
