@@ -117,7 +117,7 @@ export class StateBackedSchedulingStore implements SchedulingStore, CoreStore {
         const batch = { ...plan, ...part };
         const isOutdated =
           [volumeConflicts, latePlacements].some((find) => find(view, batch).size > 0) ||
-          steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step) || hasLostPredecessor(tx, step)) ||
+          steps.some((step) => hasLostNode(tx, step) || hasRegainedNode(tx, step)) ||
           (isSmallPlan(plan) &&
             Object.keys(part.nodeAllocation).some((id) => nodeProblem(view, batch, id) !== undefined));
         if (isOutdated) return false;
@@ -304,13 +304,6 @@ const hasLostNode = (reader: StateReader, step: PlanStep): boolean =>
   'placed' in step &&
   step.placed.clientStatus === 'pending' &&
   !isTaken(reader, step.placed) &&
-  reader.get(ALLOCATIONS, step.placed.id) === undefined;
-
-/** Garbage collection may have deleted the predecessor of a new allocation since the scheduler read it. */
-const hasLostPredecessor = (reader: StateReader, step: PlanStep): boolean =>
-  'placed' in step &&
-  step.placed.previousAllocation !== '' &&
-  reader.get(ALLOCATIONS, step.placed.previousAllocation) === undefined &&
   reader.get(ALLOCATIONS, step.placed.id) === undefined;
 
 /** A node that has reconnected may have reported its allocations already, so one that became unknown would stay so. */

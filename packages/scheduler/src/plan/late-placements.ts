@@ -4,9 +4,9 @@ import type { SchedulingState } from '../state/scheduling-state.js';
 type Placements = Pick<Plan, 'job' | 'nodeAllocation'>;
 type Refusal = readonly [nodeId: string, reason: string];
 
-/** Finds nodes on which a plan places what a change of the job has made pointless since. */
+/** Finds nodes on which a plan places what a change of the job or its allocations has made pointless since. */
 export const latePlacements = (state: SchedulingState, plan: Placements): ReadonlyMap<string, string> =>
-  new Map([...promotedCanaries(state, plan), ...droppedVersions(state, plan)]);
+  new Map([...promotedCanaries(state, plan), ...droppedVersions(state, plan), ...collectedPredecessors(state, plan)]);
 
 /** Nothing would promote a canary of a group that has been promoted. */
 function promotedCanaries(
@@ -37,4 +37,19 @@ function droppedVersions(
     .flat()
     .filter(isLate)
     .map(({ nodeId, name }) => [nodeId, `the job version of "${name}" no longer exists`]);
+}
+
+/** Garbage collection may have deleted the predecessor of a new allocation since the scheduler read it. */
+function collectedPredecessors(
+  state: SchedulingState,
+  { job: { namespace, id }, nodeAllocation }: Placements,
+): readonly Refusal[] {
+  const successors = Object.values(nodeAllocation)
+    .flat()
+    .filter(({ createIndex, previousAllocation }) => createIndex === 0 && previousAllocation !== '');
+  if (successors.length === 0) return [];
+  const stored = new Set(state.allocationsOfJob(namespace, id).map((each) => each.id));
+  return successors
+    .filter((each) => !stored.has(each.previousAllocation) && !stored.has(each.id))
+    .map(({ nodeId, name }) => [nodeId, `the predecessor of "${name}" no longer exists`]);
 }

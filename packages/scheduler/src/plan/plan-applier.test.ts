@@ -5,6 +5,7 @@ import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';
 import { BlockedEvals } from '../blocked/blocked-evals.js';
 import { EvalBroker } from '../broker/eval-broker.js';
 import { newDeployment } from '../deployments/planned-deployment.js';
+import { planOutdated } from '../errors.js';
 import { WorkerRequestHandler } from '../leader/worker-request-handler.js';
 import { allocationOf } from '../testing/allocation-of.js';
 import { evaluationOf } from '../testing/evaluation-of.js';
@@ -77,6 +78,21 @@ describe('PlanApplier', () => {
     expect(result).toMatchObject({ allocIndex: 0, rejectedNodes: ['nowhere'] });
     expect(result.refreshIndex).toBeGreaterThan(0);
     expect(region.index).toBe(before);
+  });
+
+  test('rejects the successor of an allocation that has been collected', async () => {
+    const { deliver, submit, region } = await setUp();
+    const result = await submit({ place: [allocationOf('a', { previousAllocation: 'gone' })] }, await deliver('e1'));
+    expect([result.rejectedNodes, region.allocations()]).toEqual([['node-0'], []]);
+  });
+
+  test('gives up on a plan that the store keeps calling outdated', async () => {
+    const { deliver, submit, region } = await setUp();
+    let refusals = 1_000;
+    region.write = async () => ((refusals -= 1) > 0 ? Promise.reject(planOutdated()) : region.index);
+    await expect(submit({ place: [allocationOf('a')] }, await deliver('e1'))).rejects.toMatchObject({
+      code: 'PLAN_OUTDATED',
+    });
   });
 
   const FULL = 4_000;

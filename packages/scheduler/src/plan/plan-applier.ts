@@ -39,6 +39,8 @@ export interface PlanApplierDeps {
 }
 
 const STATE_TIMEOUT_MS = 10_000;
+/** A plan that passes its check but is never written would otherwise hold up all others. Its evaluation is retried. */
+const MAX_ATTEMPTS = 100;
 
 /**
  * Applies plans on the leader. Each is checked against the result of the previous ones: small plans of different jobs
@@ -94,11 +96,11 @@ export class PlanApplier {
   }
 
   async #commit(plan: Plan, signal: AbortSignal): Promise<PlanResult> {
-    for (;;) {
+    for (let attempt = 1; ; attempt += 1) {
       try {
         return await this.#checkAndWrite(plan, signal);
       } catch (error) {
-        if (!isSteppeError(error, 'PLAN_OUTDATED')) throw error;
+        if (!isSteppeError(error, 'PLAN_OUTDATED') || attempt === MAX_ATTEMPTS) throw error;
       }
     }
   }
