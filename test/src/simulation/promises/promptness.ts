@@ -236,11 +236,14 @@ function checkGroup(view: View, spec: Spec, pastMs: number): void {
     !(job.type === 'system' && each.deploymentId !== '' && each.deploymentStatus?.healthy !== true) &&
     (dueAtMs(job, each, region.nowMs) < pastMs || isRequested(each));
   const isReserved = (each: Allocation): boolean =>
-    each.nextAllocation === '' &&
-    ((job.type === 'batch' && each.desiredDescription.includes('tainted')) ||
-      (each.clientStatus === 'lost' &&
-        (group.disconnect?.stopOnClientAfterMs ?? 0) > 0 &&
-        each.modifyTimeMs > pastMs - 3 * MINUTE));
+    // An original that was kept after a reconnect still names its stopped replacement, but holds the slot.
+    (job.type === 'batch' &&
+      each.desiredDescription.includes('tainted') &&
+      (each.nextAllocation === '' || each.jobModifyIndex === job.jobModifyIndex)) ||
+    (each.nextAllocation === '' &&
+      each.clientStatus === 'lost' &&
+      (group.disconnect?.stopOnClientAfterMs ?? 0) > 0 &&
+      each.modifyTimeMs > pastMs - 3 * MINUTE);
   const holders = own.filter(
     (each) =>
       (holdsSlot(each) &&

@@ -130,12 +130,14 @@ export class GroupTally {
 
 export const isOnEveryNode = ({ type }: Job): boolean => type === 'system' || type === 'sysbatch';
 
-/** Whether batch work was cut short, and is not placed elsewhere. */
+/**
+ * Whether batch work was cut short, and is not placed elsewhere. A drain gives up only on work without a live successor,
+ * although an original that was kept after a reconnect still names its stopped one.
+ */
 export const isInterrupted = (allocation: Allocation): boolean =>
-  allocation.nextAllocation === '' &&
   !hasOutrunDrain(allocation) &&
   (allocation.jobType === 'sysbatch'
-    ? isServerTerminal(allocation)
+    ? isServerTerminal(allocation) && allocation.nextAllocation === ''
     : allocation.jobType === 'batch' && allocation.desiredDescription === DESCRIPTIONS.tainted);
 
 const slotOf = ({ nodeId, name }: Allocation): string => `${nodeId} ${name}`;
