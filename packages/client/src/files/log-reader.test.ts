@@ -20,5 +20,20 @@ test.each([1, 2, 3, 4])('skips nothing if the log is rotated right after listing
   const reader = new LogReader(files, { clock: new SimClock(), directory });
   let read = '';
   for await (const { data } of reader.frames({ task: 'web', type: 'stdout' })) read += data.toString();
-  expect(['a', 'abc']).toContain(read);
+  expect(['a', 'ab', 'abc']).toContain(read);
+});
+
+test('ends with the file that was the newest at its start, although the task writes on', async () => {
+  const directory = createTempDirectory();
+  const numbers = async () => readdirSync(directory).map((_, number) => number);
+  const rotate = async () => appendFileSync(join(directory, `web.stdout.${(await numbers()).length}`), 'a');
+  await rotate();
+  await rotate();
+  const files = { numbers, open: (name: string) => open(join(directory, name)) };
+  const reader = new LogReader(files, { clock: new SimClock(), directory: '' });
+  const read = [];
+  for await (const { file } of reader.frames({ task: 'web', type: 'stdout' })) {
+    if (read.push(file) < 10) await rotate();
+  }
+  expect(read).toEqual(['web.stdout.0', 'web.stdout.1']);
 });

@@ -19,7 +19,7 @@ export interface LogQuery {
    * reading begins with the next one. Entries that are not regular files are skipped, as the writer skips them.
    */
   readonly from?: FilePosition;
-  /** Whether to wait for more at the end; default false. */
+  /** Whether to wait for more at the end. By default, reading ends with the file that was the newest at its start. */
   readonly follow?: boolean;
   /** Whether frames have `timeMs`, and are split where it changes; default false. */
   readonly timestamps?: boolean;
@@ -51,7 +51,10 @@ export class LogReader {
   ): AsyncGenerator<FileFrame> {
     const { follow = false } = query;
     const prefix = `${query.task}.${query.type}.`;
-    let { number, position } = await this.#begin(prefix, query);
+    const numbers = await this.#directory.numbers(prefix);
+    // A task that writes faster than the caller reads would otherwise keep it reading for ever.
+    const last = follow ? Infinity : (numbers.at(-1) ?? 0);
+    let { number, position } = await this.#begin(prefix, numbers, query);
     while (!isOver(signal)) {
       const next = await this.#findNextNumber(prefix, number);
       if (next === undefined) {
@@ -62,6 +65,7 @@ export class LogReader {
       if (file !== undefined) {
         const from = next === number ? position : 0;
         if (yield* this.#readFile(file, { prefix, number: next, position: from, follow, signal })) return;
+        if (next >= last) return;
       }
       position = 0;
       number = next + 1;
@@ -106,9 +110,9 @@ export class LogReader {
   /** Finds the file and position where the query starts. */
   async #begin(
     prefix: string,
+    numbers: readonly number[],
     { offset = 0, origin = 'start', from }: LogQuery,
   ): Promise<{ readonly number: number; readonly position: number }> {
-    const numbers = await this.#directory.numbers(prefix);
     if (from !== undefined) {
       // The numbers begin again after a task has deleted its logs.
       const isReset = from.number > (numbers.at(-1) ?? from.number);

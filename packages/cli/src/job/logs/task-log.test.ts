@@ -85,13 +85,10 @@ test('streams and polls the logs of a node that reports no changes', async () =>
   expect(await during(40)).toEqual({ reads: 70, watches: 0, open: 3 });
 });
 
-test.each([
-  [[4, 5], true],
-  [[4, 6], false],
-])('the files %j are a whole log: %p', async (numbers, isWhole) => {
-  const frames = numbers.map((at) => ({ file: `main.stdout.${at}`, data: Buffer.from('a'), offset: 0, fileEvent: '' }));
+/** Prints a log whose node answers each read with the files that `answer` returns. */
+function print(answer: () => number[], data = Buffer.from('a')) {
   async function* all(): AsyncGenerator<StreamFrame> {
-    yield* frames;
+    yield* answer().map((at) => ({ file: `main.stdout.${at}`, data, offset: 0, fileEvent: '' }));
   }
   const requests = {
     canStream: false,
@@ -111,5 +108,18 @@ test.each([
     output,
     signal,
   });
-  expect(await log.print()).toBe(isWhole);
+  return log.print();
+}
+
+test.each([
+  [[4, 5], true],
+  [[4, 6], false],
+])('the files %j are a whole log: %p', async (numbers, isWhole) => {
+  expect(await print(() => numbers)).toBe(isWhole);
+});
+
+test('asks only once for a large log, whose end would have moved by the next request', async () => {
+  let reads = 0;
+  await print(() => (reads++ < 5 ? [reads] : []), Buffer.alloc(8 * 2 ** 20));
+  expect(reads).toBe(1);
 });

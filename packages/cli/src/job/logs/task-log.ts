@@ -69,7 +69,7 @@ export class TaskLog {
     const { clock, output, signal } = this.#deps;
     try {
       const isRetryable = (error: unknown): boolean => statusOf(error) === 429;
-      await retry({ clock, backoff: RETRY, maxAttempts: 6, isRetryable }, () => this.#readToEnd());
+      await retry({ clock, backoff: RETRY, maxAttempts: 6, isRetryable }, () => this.#readToEnd(Infinity));
       return !this.#hasGap;
     } catch (error) {
       if (signal.aborted || statusOf(error) === 403) throw error;
@@ -160,10 +160,11 @@ export class TaskLog {
       : `cannot read the log on node ${nodeName}: ${errorMessage(error)}`;
   }
 
-  async #readToEnd(): Promise<void> {
+  /** @param turnBytes - each further request reads to a later end, so only a follower may take turns */
+  async #readToEnd(turnBytes = TURN_BYTES): Promise<void> {
     if (this.#tail !== undefined) return this.#readTail(this.#tail);
     for (let isAtEnd = false; !isAtEnd; ) {
-      isAtEnd = await this.#read(this.#position.resume(), (frames) => this.#copy(frames, TURN_BYTES));
+      isAtEnd = await this.#read(this.#position.resume(), (frames) => this.#copy(frames, turnBytes));
     }
   }
 
