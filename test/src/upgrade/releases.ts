@@ -1,6 +1,6 @@
 import type { Program } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
-import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { bundlePath, runProgram, type App } from '../kit/programs.js';
@@ -42,23 +42,29 @@ export const RELEASE_ENVIRONMENT = Object.fromEntries(
     .map((name) => [name, undefined]),
 );
 
+const BUILD_ONCE = `[ ! -e "$2.built" ] || exit 0
+rm -rf "$2"
+mkdir "$2"
+git archive "$1" | tar -x -C "$2"
+(cd "$2" && npm run build)
+touch "$2.built"`;
+
 /** Builds a release from the history of this repository, once. Needs the package registry. @returns its checkout */
 export function buildRelease(release: string): string {
   // Outside of the repository, whose workspace the tools would otherwise find.
   const cache = process.env['STEPPE_TEST_RELEASES'] ?? join(homedir(), '.cache', 'steppe', 'releases');
   const checkout = join(cache, release);
-  const done = `${checkout}.built`;
-  if (existsSync(done)) return checkout;
-  rmSync(checkout, { recursive: true, force: true });
-  mkdirSync(checkout, { recursive: true });
-  const sources = execFileSync('git', ['archive', release], { cwd: root, maxBuffer: 2 ** 30 });
-  execFileSync('tar', ['-x', '-C', checkout], { input: sources });
-  execFileSync('npm', ['run', 'build'], {
-    cwd: checkout,
-    env: { ...process.env, ...RELEASE_ENVIRONMENT },
-    maxBuffer: 2 ** 30,
-  });
-  writeFileSync(done, '');
+  mkdirSync(cache, { recursive: true });
+  // Test files that start together would otherwise delete each other's build.
+  execFileSync(
+    'flock',
+    ['--close', `${checkout}.lock`, 'bash', '-euo', 'pipefail', '-c', BUILD_ONCE, 'build', release, checkout],
+    {
+      cwd: root,
+      env: { ...process.env, ...RELEASE_ENVIRONMENT },
+      maxBuffer: 2 ** 30,
+    },
+  );
   return checkout;
 }
 
