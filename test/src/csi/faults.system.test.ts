@@ -117,11 +117,11 @@ function declareTests(
     expect(volumeCalls().slice(before)).toEqual([]);
   });
 
-  test('with the mount options of the job and the directories of the plugin', async () => {
+  test('with the mount options of the volume and the job, and the directories of the plugin', async () => {
     await region.deployWriter('.', { MountOptions: { FSType: 'xfs', MountFlags: ['noatime'] } });
     await region.counting();
     expect(volumeCalls().at(-1)?.request).toMatchObject({
-      capability: { mount: { fsType: 'xfs', mountFlags: ['noatime'] } },
+      capability: { mount: { fsType: 'xfs', mountFlags: [`key=${SECRET}`, 'noatime'] } },
       targetPath: expect.stringMatching(`^${engine === undefined ? region.cluster.directory : '/volumes'}/`),
     });
   });
