@@ -100,7 +100,8 @@ skipUnless(
       expect((await cluster.steppe('app status')).match(/^\* /gm)).toHaveLength(1);
       expect(await cluster.run(`cp ~/${file} .; steppe deploy`)).toContain('follows the failed attempt');
       expect(await cluster.steppe('app status')).not.toMatch(/fail|degraded/i);
-      expect(await cluster.steppe('doctor || true')).not.toContain('job shop');
+      // The record of the crashes stays, as information.
+      expect(await cluster.steppe('doctor || true')).not.toMatch(/(?<!\[info\] jobs\.crashes): job shop/);
     },
   );
 

@@ -23,7 +23,7 @@ export { isRefusal, statusOf } from './is-refusal.js';
 export { unlessDenied, unlessMissing } from './optional-replies.js';
 export { readPurgeWarning } from './purge-warning.js';
 export { describeRelease, revertTarget } from './release-text.js';
-export { findActiveDeployment, reasonNotToRestart, restartUntilHealthy } from './restart-rules.js';
+export { awaitHealthy, findActiveDeployment, reasonNotToRestart, restartUntilHealthy } from './restart-rules.js';
 export { sendSteppeOnly } from './steppe-only.js';
 export { reportIn } from '../errors.js';
 export { fetchTransport } from '../fetch-transport.js';

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, expect, jest, test } from '@jest/globals';
-import { restartUntilHealthy } from './restart-rules.js';
+import { awaitHealthy, restartUntilHealthy } from './restart-rules.js';
 
 beforeEach(() => void jest.useFakeTimers({ now: 1_000_000 }));
 afterEach(() => void jest.useRealTimers());
@@ -8,9 +8,9 @@ afterEach(() => void jest.useRealTimers());
 type Course = (seconds: number) => { readonly startedAt: number; readonly passedAt?: number };
 
 /** @returns the seconds after which the next allocation may restart, or the error */
-async function waitFor(course: Course): Promise<number | string> {
+async function waitFor(course: Course, { isNew = false } = {}): Promise<number | string> {
   const zero = Date.now() / 1_000;
-  let isRestarted = false;
+  let isRestarted = isNew;
   const Update = { MinHealthyTime: 2e9, HealthyDeadline: 30e9 };
   const Job = { TaskGroups: [{ Name: 'app', Update, Services: [{ Checks: [{}] }] }] };
   const get = (path: string): Promise<unknown> => {
@@ -25,10 +25,11 @@ async function waitFor(course: Course): Promise<number | string> {
     return Promise.resolve(path.endsWith('/checks') ? { check } : allocation);
   };
   const recovery = { id: 'a', namespace: 'default', signal: new AbortController().signal };
-  const outcome = restartUntilHealthy({ get } as never, recovery, () => Promise.resolve((isRestarted = true))).then(
-    () => Date.now() / 1_000 - zero,
-    String,
-  );
+  const outcome = (
+    isNew
+      ? awaitHealthy({ get } as never, recovery)
+      : restartUntilHealthy({ get } as never, recovery, () => Promise.resolve((isRestarted = true)))
+  ).then(() => Date.now() / 1_000 - zero, String);
   await jest.runAllTimersAsync();
   return outcome;
 }
@@ -40,3 +41,6 @@ test.each<[string, Course, unknown]>([
   ['the task starts once more', (at) => ({ startedAt: at < 2 ? 0 : 1, passedAt: at }), 4],
   ['the check never passes', () => ({ startedAt: 0 }), expect.stringContaining('its check "up" has not passed')],
 ])('a restart waits for health if %s', async (_, course, expected) => expect(await waitFor(course)).toEqual(expected));
+
+test('a new allocation is healthy when its check has passed for long enough', async () =>
+  expect(await waitFor((at) => ({ startedAt: 0, ...(at >= 4 && { passedAt: at }) }), { isNew: true })).toBe(6));

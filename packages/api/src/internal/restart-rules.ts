@@ -1,4 +1,4 @@
-// These rules keep a service up while `job restart` or the console restarts its allocations.
+// These rules keep a service up while `job restart` or the console restarts its allocations, and tell when one serves again.
 import type { ApiClient } from '../api-client.js';
 import type { Allocation, AllocationListStub, CheckResult, Deployment, TaskState } from '../generated/paths.js';
 import { pause } from '../pause.js';
@@ -43,13 +43,13 @@ export interface Recovery {
 /**
  * Restarts an allocation, and waits until it is healthy by the `update` block of its group: its tasks have started
  * again, its checks have passed since then, and both have held for `min_healthy_time`.
- * @param restart - sends the requests that restart it
+ * @param restart - sends the requests that restart it; `undefined` for one that has just started anyway
  * @throws an `Error` if the allocation fails or stops, or is not healthy within `healthy_deadline`
  */
 export async function restartUntilHealthy(
   client: Client,
   recovery: Recovery,
-  restart: () => Promise<unknown>,
+  restart: (() => Promise<unknown>) | undefined,
 ): Promise<void> {
   const { id, namespace, tasks = [], signal } = recovery;
   // Nomad wants the namespace of an allocation, although the ID is enough for Steppe.
@@ -66,7 +66,7 @@ export async function restartUntilHealthy(
   const restarted = Object.entries(before.TaskStates ?? {}).filter(
     ([name, { State }]) => State === 'running' && (tasks.length === 0 || tasks.includes(name)),
   );
-  await restart();
+  await restart?.();
 
   const deadline = performance.now() + (HealthyDeadline || DEADLINE_NS) / NS_PER_MS;
   let healthy: { readonly starts: string; readonly sinceMs: number } | undefined;
@@ -75,7 +75,7 @@ export async function restartUntilHealthy(
     if (now.DesiredStatus !== 'run') throw new Error('it has been stopped');
     if (now.ClientStatus === 'complete') return;
     if (!['running', 'pending'].includes(now.ClientStatus)) throw new Error(`its status is "${now.ClientStatus}"`);
-    const startTimes = restarted.map(([name, earlier]) => newStartMs(earlier, now.TaskStates?.[name]));
+    const startTimes = restarted.map(([name, earlier]) => newStartMs(restart && earlier, now.TaskStates?.[name]));
     const problem = startTimes.some(Number.isNaN)
       ? 'its tasks are not running'
       : checkProblem(await readChecks(), checkCount, Math.max(0, ...startTimes));
@@ -90,9 +90,13 @@ export async function restartUntilHealthy(
   }
 }
 
+/** Waits in the same way for an allocation whose tasks have just started. */
+export const awaitHealthy = (client: Client, recovery: Recovery): Promise<void> =>
+  restartUntilHealthy(client, recovery, undefined);
+
 /** The time of a task's new start by its node's clock, or `NaN` if it has had none or is waiting for another. */
-const newStartMs = (before: TaskState, now: TaskState | undefined): number =>
-  now === undefined || now.State === 'pending' || now.StartedAt === before.StartedAt
+const newStartMs = (before: TaskState | undefined, now: TaskState | undefined): number =>
+  now === undefined || now.State === 'pending' || now.StartedAt === before?.StartedAt
     ? Number.NaN
     : Date.parse(now.StartedAt ?? '');
 

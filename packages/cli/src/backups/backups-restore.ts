@@ -3,7 +3,7 @@ import { statusOf, unlessMissing } from '@steppe/api/internal';
 import { describeVolume, isReachable } from '@steppe/apps/internal';
 import {
   applyRestores,
-  awaitUser,
+  awaitService,
   cancelHold,
   chooseBackup,
   findRoom,
@@ -45,7 +45,7 @@ const FLAGS = {
 export const backupsRestore = defineCommand({
   flags: FLAGS,
   takes: '<app or job>',
-  help: 'Replaces the data in all host volumes of an app or a job with a backup, and creates those that are lost. It prints its plan, asks, stops the allocations on the volumes, and waits until they run again. Needs restic on this machine and a management token. Can be repeated after an interruption.',
+  help: 'Replaces the data in all host volumes of an app or a job with a backup, and creates those that are lost. It prints its plan, asks, stops the allocations on the volumes, and waits until they are healthy again. Needs restic on this machine and a management token. Can be repeated after an interruption.',
   run: async ({ flags, args, io }) => {
     const id = requireArgument(args, '<app or job>');
     if (args.length > 1) throw new UsageError('This command restores one app or job at a time');
@@ -97,11 +97,11 @@ export const backupsRestore = defineCommand({
         for (const each of restores)
           for await (const _ of session.track('Checking the backup', source.read(each.backup)));
       const volumes = await applyRestores(session, source, restores, heir?.ID ?? '');
+      if (!isRunning) return;
       // A job that has failed on its old data would wait for the delay of its rescheduling.
-      if (isRunning)
-        await client.put('/v1/job/{id}/evaluate', { id }, { JobID: id, EvalOptions: { ForceReschedule: true } });
-      if (isRunning) io.writeOut(`Waiting for ${oneLine(id)} to start\n`);
-      for (const volume of isRunning ? volumes : []) await awaitUser(session, volume);
+      await client.put('/v1/job/{id}/evaluate', { id }, { JobID: id, EvalOptions: { ForceReschedule: true } });
+      io.writeOut(`Waiting for ${oneLine(id)} to be healthy\n`);
+      await awaitService(session, volumes);
     });
     io.writeOut(
       `Restored ${oneLine(id)}${isRunning ? ', which runs again' : job.Stop ? ', which stays stopped' : ''}.\n`,

@@ -27,7 +27,7 @@ export const AGENT_DEFAULTS: readonly AgentDefault[] = [
     breaksAtOnce: 'with other regions',
   },
   {
-    rule: 'The certificate of a client agent must name client.REGION.nomad',
+    rule: 'The certificate of a client agent must name client.REGION.nomad, unless the servers accept any',
     line: 'tls { verify_server_hostname = false }',
     setting: 'tls.verifyServerHostname',
     matters: ({ tls }) => tls.rpc && !tls.autoRenew,

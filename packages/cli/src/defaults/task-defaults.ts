@@ -79,12 +79,20 @@ const needsLogin = ({ source, options }: Task['artifacts'][number]): boolean =>
   /^(?:git::)?(?:ssh:|\w+@)|^s3:/.test(source) &&
   !['sshkey', 'aws_access_key_id'].some((key) => key in options || source.includes(`${key}=`));
 
-/** Whether the driver's settings refer to an upper-case variable that can only come from the agent's environment. */
-function inheritsVariable({ config, env, templates }: Task): boolean {
+const SET_BY_SHELLS = /^(?:BASH\w*|E?UID|HOSTNAME|IFS|LINENO|(?:OLD)?PWD|PPID|RANDOM|SECONDS)$/;
+
+/** Whether the driver's settings, or a script in them, refer to an upper-case variable that can only come from the agent's environment. */
+function inheritsVariable({ driver, config, env, templates }: Task): boolean {
   const isAgentVariable = (name: string): boolean =>
     /^(?!NOMAD_|VAULT_)[A-Z][A-Z\d_]*$/.test(name) && !(name in env) && !DEFAULT_ALLOWED.has(name);
   const reference = unresolvedInConfig(config, (name) => (isAgentVariable(name) ? undefined : ''));
-  return reference !== undefined && !templates.some((each) => each.env);
+  // Containers have never inherited variables.
+  const script = driver === 'docker' || driver === 'podman' ? '' : JSON.stringify(config);
+  const assigned = new Set(script.match(/\b\w+(?==)/g));
+  const isInScript = [...script.matchAll(/\$\{?(\w+)/g)].some(
+    ([, name = '']) => isAgentVariable(name) && !SET_BY_SHELLS.test(name) && !assigned.has(name),
+  );
+  return (reference !== undefined || isInScript) && !templates.some((each) => each.env);
 }
 
 export const TASK_DEFAULTS: readonly TaskDefault[] = [

@@ -82,7 +82,7 @@ export const DEFAULT_NOTES: readonly JobNote[] = [
         nodes
           ?.filter((node) => !ownNodes.includes(node['node.name'] ?? ''))
           .some((node) => each.unenforcedIf[1].test(node[each.unenforcedIf[0]] ?? '')) !== false,
-      `A task can fail at its next start, unless its node has this setting, which the check on that machine tells. ${describeDefault(each)}`,
+      `A task can fail at its next start on another node. Run this check on each node, which shows whether this rule applies there: ${describeDefault(each)}`,
     ),
   ),
   note(

@@ -227,6 +227,7 @@ async function readJobs(agents: readonly AgentCheck[], { flags, io, host }: Cont
       await client.get('/v1/jobs', { namespace: 'default' });
     return jobs;
   } catch (error) {
-    return error instanceof UnexpectedResponse && error.status === 403 ? needsToken : errorMessage(error);
+    if (error instanceof UnexpectedResponse) return error.status === 403 ? needsToken : errorMessage(error);
+    return `${errorMessage(error)}; -address or NOMAD_ADDR names the agent to ask.`;
   }
 }

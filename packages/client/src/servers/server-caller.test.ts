@@ -1,4 +1,5 @@
 import { describe, expect, jest, test } from '@jest/globals';
+import { EVICTION_REFUSAL } from '@steppe/domain/internal';
 import { SeededRandom, SimClock } from '@steppe/testing';
 import { SteppeError } from '@steppe/values';
 import { FixedRandom } from '../testing/fixed-random.js';
@@ -54,6 +55,15 @@ describe('calling a server', () => {
     const perform = jest.fn((server: string) => Promise.reject(unreachable(server, false)));
     await expect(caller.call(perform, abort)).rejects.toThrow('dial tcp b: connect: connection refused');
     expect(perform).toHaveBeenCalledTimes(2);
+  });
+
+  test.each([
+    new SteppeError({ code: 'RPC_PEER_REFUSED', address: 'a', reason: 'key' }, 'it refused this agent'),
+    new SteppeError({ code: 'RPC_UNREACHABLE', address: 'a', wasSent: false }, `refused (${EVICTION_REFUSAL})`),
+  ])('reports a refusal instead of a later server that is silent: $code', async (refusal) => {
+    const { abort, caller } = create('a', 'b');
+    const perform = (server: string) => Promise.reject(server === 'a' ? refusal : unreachable(server, false));
+    await expect(caller.call(perform, abort)).rejects.toBe(refusal);
   });
 
   test('does not send a request to another server once it was sent', async () => {

@@ -1,7 +1,7 @@
 import { sleep, type Clock, type Random, type Timer } from '@steppe/runtime';
 import { AbortScope } from '@steppe/runtime/internal';
 import { clientError } from '../errors.js';
-import { isHeldBack, isNodeNotFound, isNoLeader, isUnsent } from './server-failure.js';
+import { isHeldBack, isNodeNotFound, isNoLeader, isRefusal, isUnsent } from './server-failure.js';
 import type { ServerList } from './server-list.js';
 
 export interface ServerCallerDeps {
@@ -32,7 +32,7 @@ export class ServerCaller {
    * Performs a call on the first server. A server that fails moves to the end of the list. If the request was never
    * sent, each of the other servers is tried once. On `No cluster leader` the call is retried, because nothing was
    * written. After a broken connection it is not retried, because a write may have happened.
-   * @throws CLIENT_SERVERS_UNKNOWN, and the error of the last call
+   * @throws CLIENT_SERVERS_UNKNOWN, and the error of the last call, unless that was unsent and another server has refused
    */
   async call<Reply>(
     perform: (server: string) => Promise<Reply>,
@@ -41,6 +41,7 @@ export class ServerCaller {
     const { servers, clock, random } = this.#deps;
     const deadline = clock.monotonic() + this.#holdTimeoutMs;
     const unreachable = new Set<string>();
+    let refusal: unknown;
     for (;;) {
       const server = servers.first;
       if (server === undefined) throw clientError({ code: 'CLIENT_SERVERS_UNKNOWN' }, 'no servers');
@@ -53,7 +54,10 @@ export class ServerCaller {
         servers.failed(server);
         if (isUnsent(error)) {
           unreachable.add(server);
+          if (isRefusal(error)) refusal = error;
           if (servers.first !== undefined && !unreachable.has(servers.first)) continue;
+          // The servers keep their order, so one that has moved would hide the reason in every call.
+          throw refusal ?? error;
         }
         if (!isNoLeader(error) || clock.monotonic() >= deadline) throw error;
       }

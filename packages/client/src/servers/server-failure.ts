@@ -1,3 +1,4 @@
+import { isEvictionRefusal } from '@steppe/domain/internal';
 import { errorMessage, isSteppeError } from '@steppe/values';
 
 /** Whether the server replied that it does not know this node. */
@@ -17,6 +18,10 @@ export const isNoLeader = (error: unknown): boolean => errorMessage(error).inclu
 export const isUnsent = (error: unknown): boolean =>
   isSteppeError(error, 'RPC_PEER_REFUSED') ||
   (isSteppeError(error, 'RPC_UNREACHABLE') && 'wasSent' in error.detail && error.detail.wasSent === false);
+
+/** Whether a server has said why it accepts no connection. One with closed ports says that beside the connection. */
+export const isRefusal = (error: unknown): boolean =>
+  isSteppeError(error, 'RPC_PEER_REFUSED') || isEvictionRefusal(errorMessage(error));
 
 /** Whether every server will refuse the same request, however often it is sent. */
 export const isPermanentlyRejected = (error: unknown): boolean =>

@@ -42,7 +42,7 @@ export type { Chunks } from './restic-process.js';
 export { describeUnreadable, Restic, type BackupListing, type StoredBackup } from './restic.js';
 export { BACKUPS_JOB, readStoredSecrets, secretsVariable, storeSecrets, type StoredSecrets } from './stored-secrets.js';
 export { findTraefikPath, readTraefik } from './traefik-copy.js';
-export { awaitUser } from '../volumes/await-users.js';
+export { awaitService, awaitUser } from '../volumes/await-users.js';
 export { findRoom, takesWork, type Demand } from '../volumes/find-room.js';
 export { moveVolumes, type Move } from '../volumes/move-volumes.js';
 export {

@@ -1,8 +1,9 @@
 import type { Allocation } from '@steppe/api';
-import { unlessMissing } from '@steppe/api/internal';
+import { awaitHealthy, unlessMissing } from '@steppe/api/internal';
 import { describeVolume, readVolumeStatus, revertDump, type Session, type VolumeAddress } from '@steppe/apps/internal';
 import { LOAD_TASK } from '@steppe/domain/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
+import { errorMessage } from '@steppe/values';
 import { groupOf } from './job-volumes.js';
 
 const POLL_MS = 500;
@@ -11,9 +12,13 @@ const PLACEMENT_MS = 90_000;
 
 /**
  * Waits until the main tasks of an allocation run on a released volume, which shows that any dump has been loaded.
+ * @returns that allocation
  * @throws if one fails first, or if none is placed
  */
-export async function awaitUser(session: Pick<Session, 'client' | 'signal'>, volume: VolumeAddress): Promise<void> {
+export async function awaitUser(
+  session: Pick<Session, 'client' | 'signal'>,
+  volume: VolumeAddress,
+): Promise<Allocation> {
   const { client, signal } = session;
   const clock = new SystemClock();
   const seen = new Set<string>();
@@ -28,11 +33,33 @@ export async function awaitUser(session: Pick<Session, 'client' | 'signal'>, vol
       if (Object.values(states).some(({ Failed, Restarts }) => Failed || Restarts > 0))
         throw new Error(await handleFailure(session, volume, allocation));
       const main = (groupOf(allocation)?.Tasks ?? []).filter(({ Lifecycle }) => !Lifecycle?.Hook);
-      if (main.every(({ Name }) => states[Name]?.State === 'running')) return;
+      if (main.every(({ Name }) => states[Name]?.State === 'running')) return allocation;
     }
     await sleep(clock, POLL_MS, signal && { signal });
   }
   throw new Error(`The data is in place, but no job has started on ${describeVolume(volume)}. See \`steppe doctor\`.`);
+}
+
+/** Waits until the allocations on released volumes are healthy, because only then they get requests. */
+export async function awaitService(
+  session: Pick<Session, 'client' | 'signal'>,
+  volumes: readonly VolumeAddress[],
+): Promise<void> {
+  const users = new Map<string, Allocation>();
+  for (const volume of volumes) {
+    const user = await awaitUser(session, volume);
+    users.set(user.ID, user);
+  }
+  const { client, signal = new AbortController().signal } = session;
+  for (const { ID, Namespace } of users.values()) {
+    await awaitHealthy(client, { id: ID, namespace: Namespace, signal }).catch((cause: unknown) => {
+      signal.throwIfAborted();
+      throw new Error(
+        `The data is in place, but allocation ${ID.slice(0, 8)} does not serve it: ${errorMessage(cause)}. \`steppe alloc status -namespace=${Namespace} ${ID.slice(0, 8)}\` shows why.`,
+        { cause },
+      );
+    });
+  }
 }
 
 /** Undoes the restore of a dump that cannot be loaded. @returns what has happened */

@@ -11,7 +11,8 @@ import type { RpcAuthentication, RpcIdentity, RpcPeerIdentity } from './peer-ide
 import { quote, Refusal } from './refusal.js';
 import type { ConnectionSecurity } from './security.js';
 
-const KEY_HINT = '; client agents need client.key, servers server.encrypt';
+const KEY_HINT =
+  '; client agents need client.key from `steppe operator gossip keyring client-key`, servers server.encrypt';
 
 export interface DiallerHandshake {
   readonly self: RpcIdentity;

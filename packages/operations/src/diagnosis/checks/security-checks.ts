@@ -18,7 +18,7 @@ const TLS_REMEDY =
 const NO_GOSSIP_KEY: Lack = {
   cause: 'Gossip is not encrypted, so anyone who reaches its port can add and remove servers',
   remedy:
-    'Set server.encrypt on all servers to one key from `steppe operator gossip keyring generate`, remove insecure = true, and restart them together.',
+    'Set server.encrypt on all servers to one key from `steppe operator gossip keyring generate`, remove insecure = true, and restart them together. Without TLS, first set client.key on all clients to what `steppe operator gossip keyring client-key KEY` prints, and restart them with the servers.',
 };
 const NO_ACL: Lack = {
   cause:
