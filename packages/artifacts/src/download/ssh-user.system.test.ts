@@ -12,7 +12,8 @@ const CHECKOUT = fileURLToPath(new URL('../../../..', import.meta.url));
 /** Downloads with the built package, and prints the problem or the file `a`. */
 const AGENT = `
 import { mkdirSync, readFileSync } from 'node:fs';
-import { DownloadProgram, downloadSettings } from './checkout/packages/artifacts/dist/index.js';
+import { DownloadProgram } from './checkout/packages/artifacts/dist/index.js';
+import { downloadSettings } from './checkout/packages/artifacts/dist/internal/index.js';
 import { SystemClock } from './checkout/packages/runtime/dist/index.js';
 const [root, source, sshkey] = process.argv.slice(2);
 const folder = root + '/staging';
