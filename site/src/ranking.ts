@@ -20,6 +20,10 @@ const REWORDINGS: readonly (readonly [RegExp, string])[] = [
     'alloc exec',
   ],
   [/^(?=.*\bleak)(?=.*\b(?:memory|worker|agent|server))/i, 'slow stuck growing agent'],
+  [
+    /^(?=.*\b(?:mov|migrat))(?=.*\b(?:another|new|other|larger|bigger) (?:machine|server|host))/i,
+    'replacing a machine',
+  ],
   [/^(?=.*\b(?:job|alloc|task))(?=.*\b(?:pending|queued|unschedulable))/i, 'job is not placed'],
 ];
 

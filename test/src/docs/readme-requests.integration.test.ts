@@ -22,18 +22,11 @@ const agent = createServerAgent({
 beforeAll(() => agent.start());
 afterAll(() => agent.stop());
 
-async function readFirstChunk({ body }: Response): Promise<string> {
-  const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-  const chunk = await reader?.read();
-  await reader?.cancel();
-  return chunk?.value ?? '';
-}
-
 test.each(samples)('a development agent answers $command', async ({ command, url, response: shown }) => {
   const { pathname, search } = new URL(url);
   await eventually(async () => {
     const response = await fetch(`http://127.0.0.1:${agent.httpAddresses[0]?.port}${pathname}${search}`);
-    const text = await (command.includes(' -N ') ? readFirstChunk(response) : response.text());
+    const text = await response.text();
     expect(response.status).toBe(shown.status);
     expect(sampleMismatch(command.includes('.html ') ? '<!doctype html>' : shown.body, text)).toBeUndefined();
   });

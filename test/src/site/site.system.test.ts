@@ -42,6 +42,7 @@ const LOOSE_SEARCHES = {
   'job pending': 'operating/troubleshooting.html#a-job-is-not-placed',
   'my allocation stays queued': 'operating/troubleshooting.html#a-job-is-not-placed',
   'leak in a worker': 'operating/diagnosing.html#a-slow-stuck-or-growing-agent',
+  'move volume to another machine': 'operating/leaving.html#replacing-a-machine',
   'exec into container': 'reference/commands.html#alloc-exec',
   'open a shell in a running task': 'reference/commands.html#alloc-exec',
   'nomad job run --check-index=3': 'reference/commands.html#job-run.-check-index',

@@ -22,7 +22,7 @@ import {
   type StoredIngress,
 } from './stored-ingress.js';
 import { ENCODES_ALL_REQUESTS, isOlder, SAFE_TRAEFIK, versionIn } from './traefik-release.js';
-import { hasUnsafeImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
+import { checkRunningTraefik, hasUnsafeImage, installAdvice, tryProgram, updateTraefik } from './traefik-update.js';
 
 /** About how many idle connections the proxy can keep open with each MiB of its memory. */
 const CONNECTIONS_PER_MIB = 6;
@@ -59,7 +59,9 @@ export async function enableIngress(session: IngressSession, request: IngressReq
   if (!(await runIngress(session, stored.job, settings, placement))) return;
   report({ type: 'enabled', namespaces: settings.namespaces, node });
   if (placement.hasCanary) await removeCanary(client, settings, placement);
-  if (!isDetached) await deleteSpareVolumes(session, volumes, placement.volume);
+  if (isDetached) return;
+  await deleteSpareVolumes(session, volumes, placement.volume);
+  if (!request.updatesTraefik) await checkRunningTraefik(session, settings, (await findRunning(client))?.ID);
 }
 
 /**

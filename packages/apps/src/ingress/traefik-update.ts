@@ -34,12 +34,7 @@ export async function updateTraefik(
   { nodeId, runningId }: Target,
 ): Promise<IngressSettings> {
   const { client, report } = session;
-  const running =
-    runningId === undefined
-      ? ''
-      : await raceDeadline({ clock: new SystemClock(), timeoutMs: ASK_MS }, (signal) =>
-          askRunningTraefik(client, runningId, signal),
-        ).catch(() => '');
+  const running = await tryToAsk(client, runningId);
   const chosen = raiseImage(settings, versionIn(running) ?? settings.version);
   const tried = await tryProgram(session, chosen, { nodeId, pullsAgain: true });
   if (tried === undefined)
@@ -51,11 +46,35 @@ export async function updateTraefik(
   const isSame = version !== undefined && tried.trim() === running.trim();
   if (version !== undefined)
     report({ type: 'progress', message: `The ingress ${isSame ? 'already runs' : 'will run'} Traefik ${version}` });
-  const safe = version && replacementFor(version);
-  if (safe)
-    report({ type: 'warning', message: `Traefik ${version} has known security holes. ${installAdvice(chosen, safe)}` });
+  warnOfHoles(session, chosen, version);
   return { ...chosen, version, ...(!isSame && { updates: (settings.updates ?? 0) + 1 }) };
 }
+
+/** Warns if a proxy that has just started to face the internet has known security holes. */
+export async function checkRunningTraefik(
+  session: IngressSession,
+  settings: IngressSettings,
+  id: string | undefined,
+): Promise<void> {
+  warnOfHoles(session, settings, versionIn(await tryToAsk(session.client, id)));
+}
+
+function warnOfHoles({ report }: Session, settings: IngressSettings, version: string | undefined): void {
+  const safe = version && replacementFor(version);
+  if (safe)
+    report({
+      type: 'warning',
+      message: `Traefik ${version} has known security holes. ${installAdvice(settings, safe)}`,
+    });
+}
+
+/** @returns an empty text if no proxy runs, or if it does not answer */
+const tryToAsk = async (client: ApiClient, id: string | undefined): Promise<string> =>
+  id === undefined
+    ? ''
+    : raceDeadline({ clock: new SystemClock(), timeoutMs: ASK_MS }, (signal) =>
+        askRunningTraefik(client, id, signal),
+      ).catch(() => '');
 
 /** Moves to this release's default image. An image that the operator has chosen stays, and so does a newer one. */
 function raiseImage(settings: IngressSettings, version: string | undefined): IngressSettings {

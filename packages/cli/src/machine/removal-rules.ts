@@ -42,6 +42,6 @@ export function checkQuorum(target: Server, inventory: readonly RegionMachine[])
   if (voters.length - down.length > Math.floor(voters.length / 2) + 1) return [];
   const rest = namesOf(voters.filter(isUp));
   return [
-    `The region then stops if ${voters.length === 1 ? rest : `one of ${rest}`} fails. \`steppe machine add -server USER@HOST\` adds a server.`,
+    `After the removal, the region stops if ${voters.length === 1 ? rest : `one of ${rest}`} fails. \`steppe machine add -server USER@HOST\` adds a server.`,
   ];
 }

@@ -78,10 +78,12 @@ export async function listData(agent: Installation, host: SetupHost & NodeCleanu
   const { layout } = agent;
   const config = readConfig(agent, host);
   const volumes = join(layout.dataDir, 'host_volumes');
+  // Hidden directories hold the node's temporary copies.
+  const names = existsSync(volumes) ? readdirSync(volumes).filter((name) => !name.startsWith('.')) : [];
   return [
     `${layout.config}, ${layout.keysDir}: the configuration and the keys`,
     `${layout.dataDir}: the state of the ${layout.role}`,
-    ...(existsSync(volumes) ? readdirSync(volumes).map((name) => `${join(volumes, name)}: a volume`) : []),
+    ...names.map((name) => `${join(volumes, name)}: a volume`),
     ...(await findCsiMounts(agent, host)).map(describeMount),
     ...describeConfigured(agent, config),
   ];
