@@ -124,7 +124,10 @@ skipUnless(
     await serving(() =>
       expect(steppe('ingress enable -program=/missing')).rejects.toThrow('The ingress stays as it is'),
     );
-    expect(await steppe('ingress disable; steppe ingress enable')).not.toContain('Warning');
+    // The Traefik of the tests is older than the one that the manual names.
+    expect((await steppe('ingress disable; steppe ingress enable')).match(/Warning.*/g)).toEqual([
+      expect.stringContaining('has known security holes'),
+    ]);
     expect(await cluster.visit('shop')).toBe('two');
   });
 

@@ -47,7 +47,7 @@ skipUnless(
       ]);
     const before = await read();
     const [, remedy = ''] = /no controller[^`]+`steppe ([^`]+)`/.exec(await cluster.steppe('doctor || true')) ?? [];
-    expect(await cluster.steppe(remedy.replaceAll(/\s+/g, ' '))).not.toContain('Warning');
+    expect(await cluster.steppe(remedy.replaceAll(/\s+/g, ' '))).not.toMatch(/Warning: (?!Traefik \S+ has known)/);
     expect([await cluster.visit('www'), await cluster.visit('new'), await read()]).toEqual(['one', 'two', before]);
     expect(await cluster.steppe('doctor || true')).not.toContain('jobs.domains');
   });

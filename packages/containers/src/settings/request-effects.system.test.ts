@@ -18,6 +18,7 @@ const host = (fields: Fields): Fields => ({ HostConfig: fields });
 const endpoint = (fields: Fields): Fields => ({ NetworkingConfig: { EndpointsConfig: { default: fields } } });
 const including = (...items: readonly unknown[]) => expect.arrayContaining([...items]);
 const PRIVILEGED: Context = { plugin: { allow_privileged: true } };
+const UNCONFINED: Context = { plugin: { allow_unconfined: true } };
 const VOLUMES: Context = { plugin: { volumes: { enabled: true } } };
 const PORT = { label: 'http', value: 20_000, to: 80, hostIp: '' };
 const MAC = '02:00:00:00:00:07';
@@ -127,8 +128,8 @@ const OF_PODMAN: readonly Case[] = [
   ['shm_size', { shm_size: '1MiB' }, host({ ShmSize: MIB })],
   ['devices', { devices: ['/dev/fuse'] }, host({ Devices: [{ PathOnHost: '/dev/fuse' }] })],
   ['userns', { userns: 'auto' }, host({ UsernsMode: 'auto' })],
-  ['selinux_opts', { selinux_opts: ['disable'] }, host({ SecurityOpt: ['label=disable'] })],
-  ['apparmor_profile', { apparmor_profile: 'own' }, host({ SecurityOpt: ['apparmor=own'] })],
+  ['selinux_opts', { selinux_opts: ['disable'] }, host({ SecurityOpt: ['label=disable'] }), UNCONFINED],
+  ['apparmor_profile', { apparmor_profile: 'own' }, host({ SecurityOpt: ['apparmor=own'] }), UNCONFINED],
   ['memory_reservation', { memory_reservation: '8MiB' }, host({ MemoryReservation: 8 * MIB })],
   ['memory_swap', { memory_swap: '99MiB' }, host({ MemorySwap: 99 * MIB })],
   ['memory_swappiness', { memory_swappiness: 7 }, host({ MemorySwappiness: 7 })],
