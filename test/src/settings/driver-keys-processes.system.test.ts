@@ -20,7 +20,8 @@ beforeAll(async () => {
     node,
     `client { options { "driver.allowlist" = "raw_exec,exec,node" "alloc_dir.mounts" = "false" } }
      plugin "raw_exec" { config { enabled = true denied_envvars = ["OF_NODE"] ${denied} } }
-     plugin "exec" { config { allow_caps = ["chown", "net_admin"] allowed_modes { pid = ["host"] ipc = ["host"] } ${denied} } }`,
+     plugin "exec" { config { allow_caps = ["chown", "net_admin"] allowed_modes { pid = ["host"] ipc = ["host"] } ${denied} } }
+     plugin "node" { config { allowed_isolation = ["process", "thread"] } }`,
   );
 });
 afterAll(() => cluster.stop('SIGTERM'));
