@@ -2,15 +2,7 @@ import { Clock, provide, Random } from '@steppe/runtime/di';
 import { parseCores, unbracketHost } from '@steppe/values/internal';
 import { ContainerModule } from 'inversify';
 import type { CniOptions } from '@steppe/client';
-import {
-  execOptions,
-  JavaOptions,
-  javaOptions,
-  nodeDriverOptions,
-  permittedNames,
-  rawExecOptions,
-  ServerFinder,
-} from '@steppe/client/internal';
+import { execOptions, JavaOptions, javaOptions, nodeDriverOptions, ServerFinder } from '@steppe/client/internal';
 import {
   ClientRuntimeOptions,
   ExecOptions,
@@ -23,6 +15,7 @@ import { isJoinQuery, redactJoinEntry } from '@steppe/config/internal';
 import type { ReservedResources } from '@steppe/domain';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { offersUnconfinedTasks, pluginBlock, rawExecOptionsOf } from '../client/driver-options.js';
 import { clientDir } from '../identity/create-identity.js';
 import { privatePaths } from '../host/private-paths.js';
 import { BUILD } from '../identity/build.js';
@@ -135,23 +128,15 @@ export const clientOptionsModule = new ContainerModule(({ bind }) => {
       return queries.length === 0 ? undefined : new QueryFinder(queries, deps);
     },
   );
-  provide(bind(RawExecOptions), { config: AgentConfig }, ({ config: { client, plugin, devMode } }) => {
-    const options = rawExecOptions(blockOf(plugin.find(({ name }) => name === 'raw_exec')?.config));
-    // The older form of the setting.
-    const isOn = ['1', 'true'].includes(client.options['driver.raw_exec.enable'] ?? '');
-    return { ...options, enabled: options.enabled || devMode || isOn };
-  });
-  provide(bind(NodeDriverOptions), { config: AgentConfig, rawExec: RawExecOptions }, ({ config, rawExec }) => {
-    const { client, devMode, plugin } = config;
-    // The other modes must not be a way around a restriction of `raw_exec`.
-    const isOpen = rawExec.enabled && !rawExec.deniedIds?.users && permittedNames('driver', client.options)('raw_exec');
-    return nodeDriverOptions(blockOf(plugin.find(({ name }) => name === 'node')?.config), devMode || isOpen);
-  });
+  provide(bind(RawExecOptions), { config: AgentConfig }, ({ config }) => rawExecOptionsOf(config));
+  provide(bind(NodeDriverOptions), { config: AgentConfig, rawExec: RawExecOptions }, ({ config, rawExec }) =>
+    nodeDriverOptions(pluginBlock(config, 'node'), offersUnconfinedTasks(config, rawExec)),
+  );
   provide(bind(JavaOptions), { config: AgentConfig, exec: ExecOptions }, ({ config, exec }) =>
-    javaOptions(blockOf(config.plugin.find(({ name }) => name === 'java')?.config), exec),
+    javaOptions(pluginBlock(config, 'java'), exec),
   );
   provide(bind(ExecOptions), { config: AgentConfig }, ({ config }) => ({
-    ...execOptions(blockOf(config.plugin.find(({ name }) => name === 'exec')?.config)),
+    ...execOptions(pluginBlock(config, 'exec')),
     chrootEnv: Object.keys(config.client.chrootEnv).length === 0 ? undefined : config.client.chrootEnv,
     hiddenPaths: privatePaths(config),
   }));
@@ -187,7 +172,3 @@ const volumesDirOf = ({ client, dataDir }: AgentConfig): { readonly volumesFolde
   const directory = client.hostVolumesDir || (dataDir === '' ? '' : join(dataDir, 'host_volumes'));
   return directory === '' ? {} : { volumesFolder: directory };
 };
-
-/** In JSON, a block may be a list of objects. */
-const blockOf = (config: unknown): Readonly<Record<string, unknown>> =>
-  Object.assign({}, ...[config].flat()) as Record<string, unknown>;

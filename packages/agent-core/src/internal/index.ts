@@ -62,6 +62,7 @@ export {
 } from '@steppe/client/internal';
 export { AllocAcquireRestartSlot, AllocReleaseRestartSlot, AllocRenewRestartSlot } from '../rpc/restart-methods.js';
 export { nodeRequest, type NodeProof } from '../rpc/node-request.js';
+export { offersUnconfinedTasks } from '../client/driver-options.js';
 export { clientDir } from '../identity/create-identity.js';
 export type { IssuingCa } from '../certificates/certificate-issuer.js';
 export { CertificateIssuer, hostOf, issuingCaOf } from '../certificates/certificate-issuer.js';

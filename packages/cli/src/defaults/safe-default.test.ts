@@ -44,3 +44,8 @@ test.each([
 ])('%s settles %s', (line, setting) => {
   expect(unchosenIn(BASE).filter((each) => !unchosenIn(BASE, line).includes(each))).toEqual([setting]);
 });
+
+test('raw_exec with denied users does not open the node driver', () => {
+  const restricted = 'plugin "raw_exec" { config { enabled = true denied_host_uids = "0" } }';
+  expect(unchosenIn(BASE, restricted)).toContain('plugin.node.config.allowed_isolation');
+});

@@ -1,4 +1,4 @@
-import { DEFAULT_ALLOWED, unresolvedInConfig } from '@steppe/agent-core/internal';
+import { DEFAULT_ALLOWED, offersUnconfinedTasks, unresolvedInConfig } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { Job, Task } from '@steppe/domain';
 import { INHERITANCE } from './agent-defaults.js';
@@ -20,9 +20,6 @@ const OPTIONS = ['security_opt', 'selinux_opts', 'apparmor_profile'];
 const MAX_PROCESSES = 4096;
 
 const isClient = ({ client }: AgentConfig): boolean => client.enabled;
-
-const isRawExec = (plugin: AgentConfig['plugin'][number]): boolean =>
-  plugin.name === 'raw_exec' && [plugin.config].flat().some((block) => Object(block).enabled === true);
 
 const textsOf = ({ config }: Task, keys: readonly string[]): readonly string[] =>
   keys.flatMap((key) => config[key]).filter((value) => typeof value === 'string');
@@ -96,7 +93,7 @@ function inheritsVariable({ driver, config, env, templates }: Task): boolean {
 }
 
 export const TASK_DEFAULTS: readonly TaskDefault[] = [
-  { ...SANDBOX, matters: (config) => isClient(config) && !config.plugin.some(isRawExec) },
+  { ...SANDBOX, matters: (config) => isClient(config) && !offersUnconfinedTasks(config) },
   { ...INHERITANCE, concerns: inheritsVariable, unenforcedIf: ['nomad.env_allowlist', /false/] },
   ...['docker', 'podman'].flatMap(containerDefaults),
   {

@@ -61,7 +61,7 @@ export const DRIVER_SECTIONS: readonly Section[] = [
   }),
   driver('node', 'See [Sandboxed Node.js tasks](../jobs/node-sandbox.md).', {
     allowed_isolation:
-      'Values of `isolation` that tasks may use. Only `sandbox` confines them. With `raw_exec` or `-dev`, the default is all.',
+      'Values of `isolation` that tasks may use. Only `sandbox` confines them. With an unrestricted `raw_exec` or `-dev`, the default is all.',
   }),
   driver('docker', 'See [Containers](../jobs/containers.md).', {
     endpoint: ['URL of the container engine.', '`DOCKER_HOST`, `"unix:///var/run/docker.sock"`, or a rootless socket'],
