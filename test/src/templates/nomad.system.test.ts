@@ -1,3 +1,4 @@
+// @needs real-time
 import { afterAll, beforeAll, describe, expect, test } from '@jest/globals';
 import { skipUnless } from '@steppe/testing';
 import { CASES } from './cases.js';
