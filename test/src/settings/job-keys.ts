@@ -71,7 +71,7 @@ const PLACEMENT: readonly SettingRow[] = [
     at(JOB, 'priority'),
   ),
   testedIn('csi/faults.system')(
-    'with the mount options of the job and the directories of the plugin',
+    'with the mount options of the volume and the job, and the directories of the plugin',
     at(`${GROUP}.volume.mount_options`, 'fs_type mount_flags'),
     at(`${TASK}.csi_plugin`, 'id type mount_dir stage_publish_base_dir'),
   ),
