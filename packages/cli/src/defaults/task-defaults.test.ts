@@ -19,6 +19,7 @@ test.each<[string, object, string?]>([
   ['exec', { Config: { args: ['${DATABASE_URL}'] } }, 'env.allowlist'],
   ['raw_exec', { Config: { args: ['-c', 'connect $DATABASE_URL'] } }, 'env.allowlist'],
   ['raw_exec', { Config: { args: ['-c', 'OWN=$RANDOM; echo ${OWN} $1 $NOMAD_DC'] } }],
+  ['raw_exec', { Config: { args: ['-c', 'set -e\nA=1\n\tB=2\necho $A $B'] } }],
   ['docker', { Config: { args: ['-c', 'connect $PGDATA'] } }],
   ['exec', { Config: { args: ['${HOME}', '${A}', '${NOMAD_DC}'] }, Env: { A: '' } }],
   ['exec', download('git::git@example.com:shop.git'), 'credential_hosts'],

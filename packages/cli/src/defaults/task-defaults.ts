@@ -85,7 +85,9 @@ function inheritsVariable({ driver, config, env, templates }: Task): boolean {
   const reference = unresolvedInConfig(config, (name) => (isAgentVariable(name) ? undefined : ''));
   // Containers have never inherited variables.
   const script = driver === 'docker' || driver === 'podman' ? '' : JSON.stringify(config);
-  const assigned = new Set(script.match(/\b\w+(?==)/g));
+  // In JSON, the escape of a line break or a tab would become a part of the next name.
+  const spaced = script.replaceAll('\\n', ' ').replaceAll('\\t', ' ');
+  const assigned = new Set(spaced.match(/\b\w+(?==)/g));
   const isInScript = [...script.matchAll(/\$\{?(\w+)/g)].some(
     ([, name = '']) => isAgentVariable(name) && !SET_BY_SHELLS.test(name) && !assigned.has(name),
   );
