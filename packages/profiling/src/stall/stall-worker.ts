@@ -27,17 +27,21 @@ let stall = { beat: -1n };
 let previous = stall;
 let asking, reporting, reporter;
 let dueAt = now();
+let endedFreeze = { fromMs: 0, toMs: 0 };
 
 function look() {
   const [beat, at] = [Atomics.load(beats, 0), now()];
+  const beatMs = Number(beat) / 1e6;
   if (beat !== stall.beat) {
     recover();
     [previous, stall] = [stall, { beat, stacks: [], frozenMs: 0, nextMs: firstMs, nextReportMs: stuckMs }];
   }
   // If this thread is late too, the whole process has not run, and the parent gets a moment to continue.
   const wasFrozen = at - dueAt > lateMs;
-  if (wasFrozen) stall.frozenMs += at - dueAt;
-  const ageMs = at - Number(beat) / 1e6 - stall.frozenMs;
+  if (wasFrozen) stall.frozenMs += at - Math.max(dueAt, beatMs);
+  // If the parent has continued first, the freeze belongs to the stall before its beat.
+  if (wasFrozen && beatMs > dueAt) endedFreeze = { fromMs: dueAt, toMs: beatMs };
+  const ageMs = at - beatMs - stall.frozenMs;
   if (!wasFrozen && ageMs >= stall.nextMs) {
     // The intervals grow, so that a stall of a day has fifty stacks.
     stall.nextMs = ageMs * 1.25;
@@ -157,8 +161,9 @@ function fail(error) {
 parentPort.on('message', async (message) => {
   if (typeof message !== 'bigint') return void (reporting = message);
   const ended = [stall, previous].find(({ beat }) => beat === message);
+  const endedMs = Math.max(0, endedFreeze.toMs - Math.max(endedFreeze.fromMs, Number(message) / 1e6));
   // This thread may have got the message before its overdue timer.
-  const frozenMs = (ended?.frozenMs ?? 0) + (now() - dueAt > lateMs ? now() - dueAt : 0);
+  const frozenMs = (ended?.frozenMs ?? 0) + endedMs + (now() - dueAt > lateMs ? now() - dueAt : 0);
   if (ended === stall) recover();
   if (ended?.askedAt !== undefined) await Promise.race([asking, new Promise((resolve) => setTimeout(resolve, 1_000))]);
   parentPort.postMessage({ beat: message, stacks: ended?.stacks ?? [], frozenMs });
