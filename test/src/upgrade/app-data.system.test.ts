@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { get } from '../kit/requests.js';
 import { root } from '../workspace/workspace-dirs.js';
 import { APP_NETWORK, COLLIDING, digestOf, VOLUMES } from './app-workload.js';
+import { RULE, STUCK_FUNCTION } from './mishap-workload.js';
 import { APP_RELEASES, isSince, replayed } from './releases.js';
 import { NOW_MS, SecureRegion } from './secure-region.js';
 import { appArchiveOf, extract, NEUTRAL } from './stored-regions.js';
@@ -47,6 +48,22 @@ for (const release of replayed(APP_RELEASES)) {
       await region.stop();
       removeDirectory(VOLUMES);
     });
+
+    if (isSince(release, 'cd07a2eb')) {
+      test('the region refuses jobs until it is told to forget the rule of a removed extension', async () => {
+        await expect(region.request('/v1/jobs', { Job: jobSpec('refused') })).rejects.toThrow(RULE);
+        await region.steppe(`operator api -X DELETE /v1/steppe/rule/${RULE}`);
+      });
+
+      test('the server shows the stall in which it was killed', async () => {
+        expect((await region.api.request('/v1/agent/pprof/block?debug=1')).text).toContain(STUCK_FUNCTION);
+      });
+
+      test('the app has its crash, and knows which release has changed its values', async () => {
+        expect(await region.steppe('app status -name=shop')).toMatch(/^Crashed[^]* mail /m);
+        expect(await region.steppe('app releases -name=shop')).toContain('values');
+      });
+    }
 
     test('an extension and Steppe both have their rows of the same keys', expectSharedTable);
 

@@ -3,6 +3,7 @@ import { writeFiles } from '@steppe/testing';
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { appendFileSync } from 'node:fs';
+import { crashMail, killStuckServer, loadMishaps } from './mishap-workload.js';
 import { isSince } from './releases.js';
 import { NO_CONSUL, type SecureRegion } from './secure-region.js';
 import { populateTeam, purgeUnnoticed, shareIngress } from './team-workload.js';
@@ -70,15 +71,18 @@ require('node:http').createServer((_, reply) => reply.end(process.env.WORD + '\\
 /** Sets up both machines, stores all of this, and stops the agents. */
 export async function populateApp(region: SecureRegion): Promise<void> {
   const isOf050 = isSince(region.release, '9ace4ac8');
+  const isOf070 = isSince(region.release, 'cd07a2eb');
   await region.prepareServer();
   writeFiles(region.path('server'), { 'notes.mjs': EXTENSION });
   appendFileSync(region.path('server/server.hcl'), SERVER_SETTINGS);
+  if (isOf070) loadMishaps(region);
   await region.init();
   const joinToken = await region.createJoinToken();
   await region.join('worker', joinToken, '-no-start');
   appendFileSync(region.path('worker/worker.hcl'), WORKER_SETTINGS);
   await region.join('worker', joinToken);
   await deployShop(region);
+  if (isOf070) await crashMail(region);
   // Once there is an ingress, the servers refuse a second app with the same domain.
   if (isOf050) await populateTeam(region);
   await storeIngress(region);
@@ -89,6 +93,7 @@ export async function populateApp(region: SecureRegion): Promise<void> {
     writeFiles(region.directory, { 'shop.json': JSON.stringify(await region.request('/v1/steppe/app/shop')) });
   }
   await region.run('server', ['operator', 'snapshot', 'save', region.path('state.snap')]);
+  if (isOf070) await killStuckServer(region);
   await region.stop();
   execFileSync('mv', [VOLUMES, region.path('volumes')]);
 }

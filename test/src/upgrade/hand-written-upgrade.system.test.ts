@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { TestHosts, whyNoHosts } from '../docs/test-hosts.js';
 import { bundlePath } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
-import { buildRelease, LAST_RELEASE } from './releases.js';
+import { buildRelease } from './releases.js';
 
 const ADDRESSES = { server: '10.0.0.11', client: '10.0.0.21', outsider: '10.0.0.2' };
 type Name = keyof typeof ADDRESSES;
@@ -69,7 +69,7 @@ skipUnless(
   let page: string;
 
   beforeAll(async () => {
-    const [first, last] = [buildRelease('9ace4ac8'), buildRelease(LAST_RELEASE)];
+    const [first, last] = [buildRelease('9ace4ac8'), buildRelease('0cb9f4b0')];
     await hosts.create(ADDRESSES);
     writeFiles(hosts.shared, FILES);
     await install(first);

@@ -11,6 +11,7 @@ import { NOW_MS } from './secure-region.js';
 import { MACHINE, NEIGHBOUR, PROGRAMS, StoredMachine, whyNoStoredMachine } from './stored-machine.js';
 import { extract, machineArchiveOf } from './stored-regions.js';
 import { APP_COMMANDS, PASSPHRASE, REPOSITORY_COPY, startReceiver, startStorage } from './unattended-workload.js';
+import { runInJob, VOLUME_JOBS } from './volume-workload.js';
 
 const reason = whyNoStoredMachine();
 const withHosts = skipUnless(describe, reason === undefined, reason ?? '');
@@ -51,6 +52,19 @@ for (const release of replayed(MACHINE_RELEASES)) {
       const text = await machine.onMachine(`cat $(find /var/lib/steppe-worker -name 'issuer-*.json' | head -n 1)`);
       const key = Buffer.from(/"PrivateKey": "([^"]+)"/.exec(text)?.[1] ?? '', 'base64');
       return createPrivateKey({ key, format: 'der', type: 'pkcs1' }).export({ format: 'jwk' });
+    }
+
+    /** The job `pictures` waits for its held volume. */
+    async function restoreJobs(): Promise<void> {
+      expect(await runInJob(machine, 'ledger', 'cat /data/word')).toContain('later ledger');
+      expect(await machine.read('/v1/job/pictures/allocations')).not.toContainEqual(
+        expect.objectContaining({ ClientStatus: 'running' }),
+      );
+      expect(await machine.steppe('backups status')).toMatch(/cache.*exclude/);
+      for (const name of VOLUME_JOBS) {
+        await machine.steppe(`backups restore -yes ${name}`);
+        expect(await runInJob(machine, name, 'cat /data/word')).toContain(`saved ${name}`);
+      }
     }
 
     beforeAll(async () => {
@@ -141,6 +155,7 @@ for (const release of replayed(MACHINE_RELEASES)) {
           const storage = await startStorage(machine);
           ({ s3 } = storage);
           await machine.run(`(cd ${REPOSITORY_COPY}; find * -type f -exec curl -sSf -T {} ${storage.files}/{} ';')`);
+          if (isSince(release, 'cd07a2eb')) await restoreJobs();
           expect(JSON.parse(await machine.steppe('backups status -json'))).toMatchObject({
             Keep: { Daily: 3 },
             Region: { LastBackup: expect.any(String) },
@@ -239,8 +254,8 @@ for (const release of replayed(MACHINE_RELEASES)) {
                 .filter(Boolean)
                 .map((line) => (JSON.parse(line) as Record<string, unknown>)[key]),
             );
-          await eventually(async () => expect(await parts('Ended')).toContain('blocked'));
-          expect(await parts('Began')).not.toContain('blocked');
+          await eventually(async () => expect(await parts('Ended')).toContain('job blocked in'));
+          expect(await parts('Began')).not.toContain('job blocked in');
         },
         STORY_STEP_MS,
       );

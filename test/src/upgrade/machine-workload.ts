@@ -16,6 +16,7 @@ import {
   INGRESS_FLAGS,
   storeBackups,
 } from './unattended-workload.js';
+import { BACKUP_FLAGS, beginRestore, runVolumeJobs } from './volume-workload.js';
 
 /** Too old for an agent, so that it is never that of a machine. */
 export const OWN_NODE = '20.12.0';
@@ -59,6 +60,7 @@ const projectOf = (name: string, settings: object): Readonly<Record<string, stri
 /** Sets up the hosts, stores all of this, and copies their files into a directory. */
 export async function populateMachine(release: Release, checkout: string, directory: string): Promise<void> {
   const isOf060 = isSince(release, '0cb9f4b0');
+  const isOf070 = isSince(release, 'cd07a2eb');
   const machine = new StoredMachine();
   await machine.create(checkout, RECORDED_MS);
   const { shared } = machine.hosts;
@@ -73,14 +75,16 @@ export async function populateMachine(release: Release, checkout: string, direct
   const flags = `-single -client -certificate-ttl=${CENTURY_HOURS}h ${isOf060 ? '-close-ports' : ''}`;
   await machine.steppe(`machine add ${flags} root@${ADDRESSES[MACHINE]}`);
   await deployApps(machine);
+  if (isOf070) await runVolumeJobs(machine);
   // Backups come first, because they would contain the programs of the other two.
-  if (isOf060) await storeBackups(machine);
+  if (isOf060) await storeBackups(machine, isOf070 ? BACKUP_FLAGS : '');
   if (isOf060) await enableNotifications(machine);
   await machine.steppe(`ingress enable ${ACME_FLAGS} -email=ops@example.com ${isOf060 ? INGRESS_FLAGS : ''}`);
   await machine.untilVisit('shop', OWN_NODE);
   await eventually(async () => assert.match(await machine.steppe('ingress certificate list'), /^shop\.example\.com/m));
   if (isOf060) await machine.steppe(`machine add root@${ADDRESSES[NEIGHBOUR]}`);
   if (isOf060) await awaitNotification(machine);
+  if (isOf070) await beginRestore(machine);
   const seen: Seen = {
     page: await machine.readPage('shop'),
     certificate: await machine.readCertificate('shop'),

@@ -10,9 +10,18 @@ import { root } from '../workspace/workspace-dirs.js';
  * Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code, and `9ace4ac8` for
  * `0067fc2d`, which adds only fixes.
  */
-export const RELEASES = ['ae360ac', '4eda344e', '8ca84cc7', '4397b76a', 'c4a3c6ba', '9ace4ac8', '0cb9f4b0'] as const;
+export const RELEASES = [
+  'ae360ac',
+  '4eda344e',
+  '8ca84cc7',
+  '4397b76a',
+  'c4a3c6ba',
+  '9ace4ac8',
+  '0cb9f4b0',
+  'cd07a2eb',
+] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = '0cb9f4b0';
+export const LAST_RELEASE: Release = 'cd07a2eb';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);

@@ -44,12 +44,12 @@ export async function startStorage(machine: StoredMachine): Promise<{ readonly s
 }
 
 /** Makes one backup, copies the repository, and then changes the volume. */
-export async function storeBackups(machine: StoredMachine): Promise<void> {
+export async function storeBackups(machine: StoredMachine, flags: string): Promise<void> {
   const { s3, files } = await startStorage(machine);
   const credentials = Object.entries(s3.credentials).map((pair) => pair.join('='));
   const secrets = `export ${credentials.join(' ')} STEPPE_BACKUP_PASSPHRASE=${PASSPHRASE} RESTIC_PASSWORD=${PASSPHRASE}`;
   await machine.run(`(${secrets}
-    steppe backups enable -at='0 3 29 2 *' -keep-daily=3 ${s3.repository}
+    steppe backups enable -at='0 3 29 2 *' -keep-daily=3 ${flags} ${s3.repository}
     list() { restic --no-cache --no-lock --quiet -r ${s3.repository} list $1 | sed -E "$2"; }
     for file in config $(for kind in keys index snapshots; do list $kind "s|^|$kind/|"; done) $(list packs 's|^..|data/&/&|'); do
       curl -sSf --create-dirs -o ${REPOSITORY_COPY}/$file ${files}/$file
