@@ -8,7 +8,8 @@ import { hasNomad, NO_NOMAD, type Product } from './products.js';
 import { ask, reached, register, WITHIN_MS } from './task-jobs.js';
 
 const TASKS = 50;
-const REST_SECONDS = 10;
+/** A reading with the garbage of the agent's start would make the growth look smaller. */
+const REST_SECONDS = 40;
 const MIB = 1_048_576;
 
 interface Readings {
