@@ -21,7 +21,7 @@ export const RELEASES = [
   'cd07a2eb',
 ] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = 'cd07a2eb';
+export const LAST_RELEASE: Release = '0cb9f4b0';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);
