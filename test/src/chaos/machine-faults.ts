@@ -143,7 +143,8 @@ async function rollBackMember(scene: Scene): Promise<void> {
 async function rollBackRegion(scene: Scene): Promise<void> {
   const { region, api, server, worker, writer, short, watch, startWitness } = scene;
   const others = region.workers.filter((each) => each !== worker);
-  const [writes, job] = [writer.checkpoint(), short.checkpoint()];
+  const firstJob = await short.checkpoint(api);
+  const [writes, lastJob] = [writer.checkpoint(), short.submitted];
   const image = copyDisk(server.dataDirectory);
   const witness = await startWitness();
   // Every worker sees a part of the history that will be lost.
@@ -155,7 +156,7 @@ async function rollBackRegion(scene: Scene): Promise<void> {
   const lostIndex = await write();
   await writer.rewind(writes, () => reboot(scene, server, () => replaceDisk(server.dataDirectory, image)));
   watch.forgetTerms();
-  await short.restored(job, job);
+  await short.restored(firstJob, lastJob);
   await Promise.all(others.map((other) => release(scene, other)));
   for (let index = 0; index <= lostIndex; ) index = await write();
   await startWitness(others[0]);

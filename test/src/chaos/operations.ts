@@ -137,7 +137,8 @@ export class Operations {
 
   /** Goes back to a snapshot from before an update of the counter. @param isRebuilt - into empty servers */
   async #restore({ writer, short, watch }: Observers, isRebuilt: boolean): Promise<void> {
-    const [writes, firstJob] = [writer.checkpoint(), short.checkpoint()];
+    const firstJob = await short.checkpoint(this.#api);
+    const writes = writer.checkpoint();
     const snapshot = await this.#api.saveSnapshot();
     const lastJob = short.submitted;
     const [before] = await this.#api.live(this.counter.jobId);

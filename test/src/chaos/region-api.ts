@@ -11,6 +11,7 @@ const REQUEST_TIMEOUT_MS = 6_000;
 export interface AllocStub {
   readonly ID: string;
   readonly NodeID: string;
+  readonly JobID: string;
   readonly JobVersion: number;
   readonly DesiredStatus: string;
   readonly ClientStatus: string;
@@ -48,9 +49,10 @@ export class RegionApi {
     await this.#json('DELETE', `/v1/job/${jobId}?purge=true`);
   }
 
-  /** The allocations of a job that should run and have not ended. */
-  async live(jobId: string): Promise<readonly AllocStub[]> {
-    const all = await this.get<readonly AllocStub[]>(`/v1/job/${jobId}/allocations`);
+  /** The allocations that should run and have not ended. @param jobId - by default, all jobs */
+  async live(jobId?: string): Promise<readonly AllocStub[]> {
+    const path = jobId === undefined ? '/v1/allocations?task_states=false' : `/v1/job/${jobId}/allocations`;
+    const all = await this.get<readonly AllocStub[]>(path);
     return all.filter(
       ({ DesiredStatus, ClientStatus }) =>
         DesiredStatus === 'run' && !['complete', 'failed', 'lost'].includes(ClientStatus),

@@ -1,8 +1,9 @@
-import { jobSpec } from '@steppe/testing';
+import { eventually, jobSpec } from '@steppe/testing';
 import { mkdirSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { request } from '../kit/requests.js';
+import type { RegionApi } from './region-api.js';
 
 const PREFIX = 'short-';
 const PAUSE_MS = 700;
@@ -47,11 +48,20 @@ export class ShortTasks {
 
   /**
    * Submits ever more slowly until {@link restored}. Nodes keep 50 allocations, and a restore rightly repeats batch work that they have
-   * collected. @returns the number of the latest job
+   * collected. Resolves when the scheduler has carried out the earlier stops, because a restore rightly starts the allocations that its
+   * snapshot still wants to run. @returns the number of the latest job at the call
    */
-  checkpoint(): number {
-    this.#checkpoint = this.#number;
-    return this.#number;
+  async checkpoint(api: RegionApi): Promise<number> {
+    const first = this.#number;
+    this.#checkpoint = first;
+    await eventually(async () => {
+      for (const jobId of new Set((await api.live()).map(({ JobID }) => JobID))) {
+        if (!isShort({ jobId }) || Number(jobId.slice(PREFIX.length)) >= first - SERVICE_LASTS) continue;
+        const { Stop } = await api.get<{ readonly Stop: boolean }>(`/v1/job/${jobId}`);
+        if (Stop) throw new Error(`${jobId} is stopped, but its allocations are not`);
+      }
+    });
+    return first;
   }
 
   /** Stops the services again whose stop a restore has taken back. @param first - the checkpoint; `last`: {@link submitted} after the snapshot */
