@@ -1,5 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import { SimClock } from '@steppe/testing';
+import { once } from 'node:events';
 import { HEALTHY, type HealthCheck } from './health-check.js';
 import { HEALTH_DEADLINE_MS, HealthMonitor } from './health-monitor.js';
 
@@ -67,6 +68,18 @@ describe('HealthMonitor', () => {
     await hanging.clock.advance(HEALTH_DEADLINE_MS);
     expect((await report).server).toEqual({ ok: false, message: 'db: timed out after 250 ms' });
     expect(hanging.clock.pending).toBe(0);
+  });
+
+  test.each([
+    ['answers', () => HEALTHY, HEALTHY],
+    ['throws', () => Promise.reject(new Error('aborted')), { ok: false, message: 'db: timed out after 250 ms' }],
+  ])('hears a check that %s when its signal aborts', async (_, react, expected) => {
+    const { clock, monitor: health } = monitor([
+      check('db', 'server', ({ signal }) => once(signal(), 'abort').then(react)),
+    ]);
+    const report = health.report({ roles: ['server'], stale: false });
+    await clock.advance(HEALTH_DEADLINE_MS);
+    expect((await report).server).toEqual(expected);
   });
 
   test('refuses two checks with the same name', () => {

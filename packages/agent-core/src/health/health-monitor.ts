@@ -1,5 +1,5 @@
 import { whenReady } from '@steppe/http/internal';
-import { collectByKey, type Clock } from '@steppe/runtime';
+import { collectByKey, sleep, type Clock } from '@steppe/runtime';
 import { abortable, AbortScope, peerTimers } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
 import { HEALTHY, type HealthCheck, type HealthCheckOptions, type HealthResult } from './health-check.js';
@@ -56,7 +56,7 @@ export class HealthMonitor {
     if (!this.#roles[role]) return { ok: false, message: `${role} not enabled` };
     let health: Pending<HealthResult> = HEALTHY;
     for (const check of this.#checks[role]) {
-      const result = runCheck(check, options);
+      const result = runCheck(check, options, this.#clock);
       if (result !== HEALTHY) health = worseOf(health, result);
     }
     return health;
@@ -95,10 +95,10 @@ class Deadline {
   }
 }
 
-function runCheck(check: HealthCheck, options: HealthCheckOptions): Pending<HealthResult> {
+function runCheck(check: HealthCheck, options: HealthCheckOptions, clock: Clock): Pending<HealthResult> {
   try {
     const result = check.check(options);
-    return 'then' in result ? awaitHealthResult(check, Promise.resolve(result), options.signal()) : result;
+    return 'then' in result ? awaitHealthResult(check, Promise.resolve(result), options.signal(), clock) : result;
   } catch (error) {
     return unhealthy(error);
   }
@@ -108,11 +108,15 @@ function awaitHealthResult(
   check: HealthCheck,
   result: Promise<HealthResult>,
   signal: AbortSignal,
+  clock: Clock,
 ): Promise<HealthResult> {
-  return abortable(result.catch(unhealthy), signal).catch(() => ({
+  const timedOut = (): HealthResult => ({
     ok: false,
     message: `${check.name}: timed out after ${HEALTH_DEADLINE_MS} ms`,
-  }));
+  });
+  // The check gets one turn of the event loop after the abort, so that it can answer with what it already knows.
+  const lastWord = (): Promise<HealthResult> => Promise.race([result.catch(timedOut), sleep(clock, 0).then(timedOut)]);
+  return abortable(result.catch(unhealthy), signal).catch(lastWord);
 }
 
 const unhealthy = (error: unknown): HealthResult => ({ ok: false, message: errorMessage(error) });

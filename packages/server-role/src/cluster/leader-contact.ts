@@ -1,4 +1,4 @@
-import { HEALTHY, type HealthResult } from '@steppe/agent-core';
+import { HEALTHY, type HealthCheckOptions, type HealthResult } from '@steppe/agent-core';
 import type { Clock } from '@steppe/runtime';
 import { peerTimers, raceDeadline } from '@steppe/runtime/internal';
 import { errorMessage } from '@steppe/values';
@@ -33,7 +33,7 @@ export class LeaderContact {
     this.#heardMs = this.#deps.clock.monotonic();
   }
 
-  check(address: string): HealthResult | Promise<HealthResult> {
+  check(address: string, { signal }: Pick<HealthCheckOptions, 'signal'>): HealthResult | Promise<HealthResult> {
     const { clock, ping } = this.#deps;
     if (this.#target?.address !== address) this.#target = { address, endedMs: Number.NEGATIVE_INFINITY };
     const target = this.#target;
@@ -56,6 +56,8 @@ export class LeaderContact {
       () => end(),
       (error: unknown) => end(errorMessage(error)),
     ));
-    return raceDeadline({ clock: peerTimers(clock), timeoutMs: WAIT_MS }, () => pending).then(judge, judge);
+    // A busy event loop extends this wait, which can then outlast the report's time limit.
+    const deadline = { clock: peerTimers(clock), timeoutMs: WAIT_MS, signals: [signal()] };
+    return raceDeadline(deadline, () => pending).then(judge, judge);
   }
 }

@@ -1,4 +1,4 @@
-import { HEALTHY, type HealthCheck, type HealthResult } from '@steppe/agent-core';
+import { HEALTHY, type HealthCheck, type HealthCheckOptions, type HealthResult } from '@steppe/agent-core';
 import type { EngineFault, Leadership, StateEngine } from '@steppe/state';
 import type { ServerStartup } from '../state/server-startup.js';
 import type { LeaderContact } from './leader-contact.js';
@@ -24,13 +24,13 @@ export class LeaderCheck implements HealthCheck {
     this.#engine = engine;
   }
 
-  check({ stale }: { readonly stale: boolean }): HealthResult | Promise<HealthResult> {
+  check({ stale, signal }: HealthCheckOptions): HealthResult | Promise<HealthResult> {
     const heldBack = this.#startup?.heldBack;
     if (heldBack !== undefined) return { ok: false, message: heldBack, code: 'SERVER_COPIED' };
     const isStarting = this.#startup?.isStarting === true;
     const leader = this.#leadership.leader();
     if (!isStarting && leader !== undefined)
-      return this.#leadership.isLeader ? HEALTHY : (this.#contact?.check(leader.rpcAddress) ?? HEALTHY);
+      return this.#leadership.isLeader ? HEALTHY : (this.#contact?.check(leader.rpcAddress, { signal }) ?? HEALTHY);
     const trouble = this.#engine?.trouble;
     // The report shows one failed check, and the cause is more useful than its effect.
     if (trouble?.needsOperator === true) return resultOf(trouble, false);
