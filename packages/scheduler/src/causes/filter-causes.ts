@@ -1,6 +1,7 @@
 import type { HostVolume, Job, Node, TaskGroup } from '@steppe/domain';
 import {
   cniNetworkName,
+  decodeNodeNotices,
   PRIVATE_PORTS_META,
   privatePortsProblem,
   volumeName,
@@ -115,12 +116,28 @@ function volumeCauses(
     });
     return [...byState].map(([state, some]) => {
       const message = `Host volume ${quoted(name)} ${state} on ${counted(some.length, 'node')}`;
-      return lackOf('volume', some.length, message, name, state === MISSING ? offeredBy(some, namesOn) : []);
+      if (state !== MISSING) return causeOf('volume', some.length, message);
+      const report = withheldReport(name, some);
+      return report === undefined
+        ? lackOf('volume', some.length, message, name, offeredBy(some, namesOn))
+        : causeOf('volume', some.length, message, `${message}; ${report}`);
     });
   });
 }
 
-const MISSING = 'does not exist';
+/** The volume may still exist, because a node does not offer one that it holds for a restore or whose disk is away. */
+const MISSING = 'is not available';
+
+/** What the first node that withholds a volume says about it. */
+function withheldReport(volume: string, nodes: readonly Node[]): string | undefined {
+  for (const { name, statusDescription } of nodes) {
+    const notice = decodeNodeNotices(statusDescription).find(
+      ({ kind, text }) => (kind === 'held-volume' || kind === 'missing-volume') && text.split(/[:,] /).includes(volume),
+    );
+    if (notice !== undefined) return `${quoted(name)} reports: ${quoted(notice.text, MAX_DESCRIPTION)}`;
+  }
+  return undefined;
+}
 
 function networkCause(reason: string, { networks }: TaskGroup, nodes: readonly Node[]): PlacementCause | undefined {
   const where = counted(nodes.length, 'node');

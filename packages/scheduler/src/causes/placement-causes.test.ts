@@ -1,6 +1,6 @@
 import { describe, expect, test } from '@jest/globals';
 import type { Evaluation, Node } from '@steppe/domain';
-import { causeMessage, type CauseReader } from '@steppe/domain/internal';
+import { causeMessage, HELD_VOLUMES_NOTICE, MISSING_VOLUMES_NOTICE, type CauseReader } from '@steppe/domain/internal';
 import { groupOf, jobOf } from '../testing/job-of.js';
 import { nodeOf } from '../testing/node-of.js';
 import { SchedulerHarness } from '../testing/scheduler-harness.js';
@@ -47,7 +47,15 @@ describe.each(['service', 'system'])('a %s job', (type) => {
     ],
     [
       { group: volume('date'), node: VOLUMES },
-      'Host volume "date" does not exist on 2 nodes; available there: "data". Did you mean "data"?',
+      'Host volume "date" is not available on 2 nodes; available there: "data". Did you mean "data"?',
+    ],
+    [
+      { group: volume('data'), node: { statusDescription: `${HELD_VOLUMES_NOTICE}: data` } },
+      /^Host volume "data" is not available on 2 nodes; "[ab]" reports: ".*restore or move is unfinished: data"$/,
+    ],
+    [
+      { group: volume('data'), node: { statusDescription: `${MISSING_VOLUMES_NOTICE}: data` } },
+      'lacks the directories of host volumes: data',
     ],
     [{ group: volume('data'), node: VOLUMES }, 'Host volume "data" is read-only'],
     [
@@ -85,6 +93,12 @@ describe.each(['service', 'system'])('a %s job', (type) => {
     const job = { Constraints: [{ LTarget: '${meta.secret}', Operand: '=', RTarget: 'hidder' }] };
     const failed = await failure(type, { job, node: { meta: { secret: 'hidden' } } });
     expect(messages(failed, AUTHOR)).toEqual(['Constraint "${meta.secret} = hidder" excludes 2 nodes']);
+  });
+
+  test('shows the volumes that a node withholds only to those who may read nodes', async () => {
+    const node = { statusDescription: `${HELD_VOLUMES_NOTICE}: data, of-another-team` };
+    const failed = await failure(type, { group: volume('data'), node });
+    expect(messages(failed, AUTHOR)).toEqual(['Host volume "data" is not available on 2 nodes']);
   });
 
   test.each([
