@@ -77,6 +77,8 @@ export class OwnMembers implements RegionStorage {
         const count = pidsOf(dataDirectory, part).length;
         if (count !== 1) throw new Error(`${name} has ${count} processes of its ${part}`);
       }
+      // The leader's view below is up to two seconds old.
+      await getJson(`${agent?.url}/v1/agent/health`);
     }
     // The status is 429 while a server is unhealthy.
     const { text } = await get(`${region.servers[0]?.agent?.url}/v1/operator/autopilot/health`);

@@ -70,6 +70,7 @@ export class LocalMember {
       onPeerRequest: (question) => this.#answer(question),
       onLine: (line) => this.#repair.crashes.noteLine(line),
       onExit: (exit) => this.#onExit(exit),
+      onLaunch: () => this.#noteDown(),
     });
     this.#membership = new EtcdMembership({ addresses: () => this.clientAddresses }, deps);
     this.#repair = new MemberRepair(options.folder, {
@@ -160,6 +161,7 @@ export class LocalMember {
   /** Stops the member permanently. Its data is kept in `data.old`. */
   async decommission(): Promise<void> {
     await this.#end();
+    this.#status = NOT_RUNNING;
     await this.#supervisor.end();
     this.#stateFile.forget();
   }
@@ -387,12 +389,23 @@ export class LocalMember {
     this.#repair.crashes.noteExit();
     this.#hasAnswered = false;
     this.#wasRemoved = wasRemoved;
+    if (!wasRemoved) this.#noteDown();
     if (wasRemoved) this.#duty.wake();
     else if (this.#degraded.isRefusal) {
       this.#deps.logger.error('etcd exited', { reason });
       // The supervisor of an earlier release would restart the refused binary.
       this.#supervisor.halt().catch(() => undefined);
     } else this.#deps.logger.error('etcd exited, restarting it', { reason });
+  }
+
+  /** A restarted etcd can leave a check waiting for seconds, so the server must not count as healthy until that ends. */
+  #noteDown(): void {
+    if (!this.#status.isWorking) return;
+    this.#status = { ...this.#status, isWorking: false };
+    if (this.#degraded.reason === undefined)
+      this.#degraded.begin('etcd has exited on this server, and is being restarted', { code: 'ETCD_MEMBER_FAILING' });
+    this.#deps.onChange();
+    this.#duty.wake();
   }
 
   #answer({ name, body }: PeerRequest): unknown {

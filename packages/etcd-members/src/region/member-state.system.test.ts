@@ -2,8 +2,9 @@ import { afterEach, describe, expect, test } from '@jest/globals';
 import { HAS_ETCD } from '@steppe/state/testing';
 import { eventually, skipUnless } from '@steppe/testing';
 import { Secret } from '@steppe/values';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { clusterTls } from '../certificates/cluster-certificate.js';
 import type { TunnelTls } from '../supervisor/supervisor-messages.js';
@@ -58,6 +59,23 @@ suite('servers that run their own etcd members', () => {
     } finally {
       process.kill(pid, 'SIGCONT');
     }
+    await eventually(() => expect(state.engine.trouble).toBeUndefined());
+  });
+
+  test.each([
+    ['etcd', (pid: number) => pid],
+    ['its supervisor', (pid: number) => Number(readFileSync(`/proc/${pid}/stat`, 'utf8').split(' ')[3])],
+  ])('are not healthy after the death of %s until the new etcd answers', async (_, victimOf) => {
+    const region = newRegion();
+    await region.start('a', { expectServers: 1, staysInEtcd: true });
+    const { directory, state } = await region.led();
+    await eventually(() => expect(state.engine.trouble).toBeUndefined());
+    const file = join(directory, 'etcd/etcd.pid');
+    const before = readFileSync(file, 'utf8');
+    process.kill(victimOf((JSON.parse(before) as { pid: number }).pid), 'SIGKILL');
+    // The test looks in every turn, so the member cannot have read the new etcd's status in between.
+    while (!existsSync(file) || readFileSync(file, 'utf8') === before) await setImmediate();
+    expect(state.engine.trouble).toMatchObject({ isWritable: false });
     await eventually(() => expect(state.engine.trouble).toBeUndefined());
   });
 

@@ -25,6 +25,8 @@ export interface SupervisorClientDeps {
   /** Receives etcd's output, after it has been logged. */
   onLine(line: string): void;
   onExit(exit: EtcdExit): void;
+  /** Called before a supervisor is spawned. The etcd of an earlier one has ended with it. */
+  onLaunch(): void;
 }
 
 export interface SupervisorClientOptions extends SupervisorOptions {
@@ -129,6 +131,7 @@ export class SupervisorClient {
     for (let launches = 0; launches <= MAX_LAUNCHES; launches += 1) {
       const socket = await tryConnect(this.pathOf(SUPERVISOR_SOCKET));
       if (socket === undefined) {
+        this.#deps.onLaunch();
         problem = await this.#launch();
         continue;
       }

@@ -170,7 +170,7 @@ export { searchContexts } from '../search/search-contexts.js';
 export { autopilotSettings, AutopilotSettings } from '../servers/autopilot-settings.js';
 export { HealthWatch } from '../servers/health-watch.js';
 export type { RegionServer, ServerReport } from '../servers/region-server.js';
-export type { RegionHealth, ServerHealth } from '../servers/server-health.js';
+export { hasFailingMember, type RegionHealth, type ServerHealth } from '../servers/server-health.js';
 export { hideInstance } from '../services/service-writes.js';
 export { readVariable, variableMetadata } from '../variables/change-variable.js';
 export type { VariableObstacle } from '../variables/change-variable.js';

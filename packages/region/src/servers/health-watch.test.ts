@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
 import { DEFAULT_AUTOPILOT_CONFIGURATION } from '@steppe/domain/internal';
 import { noMetrics, silentLogger } from '@steppe/runtime';
-import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type Leadership } from '@steppe/state';
+import { BUILT_IN_TABLES, EngineStateStore, MemoryEngine, type EngineFault, type Leadership } from '@steppe/state';
 import { AUTOPILOT_CONFIGURATION } from '@steppe/state/internal';
 import { SimClock } from '@steppe/testing';
 import { HealthWatch } from './health-watch.js';
@@ -51,7 +51,13 @@ async function lead(leads: boolean): Promise<void> {
   await clock.advance(0);
 }
 
-async function start({ needsMajority = true } = {}): Promise<void> {
+async function start({
+  needsMajority = true,
+  trouble,
+}: {
+  needsMajority?: boolean;
+  trouble?: EngineFault;
+} = {}): Promise<void> {
   const leadership: Leadership = {
     get isLeader() {
       return isLeader;
@@ -71,7 +77,7 @@ async function start({ needsMajority = true } = {}): Promise<void> {
   };
   watch = new HealthWatch(
     { needsMajority },
-    { state, leadership, servers: async () => servers, ask, clock, logger: silentLogger },
+    { state, engine: { trouble }, leadership, servers: async () => servers, ask, clock, logger: silentLogger },
   );
   await watch.start();
 }
@@ -97,6 +103,7 @@ describe('a server is not healthy', () => {
     ['if its state is too old', { ageMs: 201 }],
     ['if it follows another leader', { term: TERM - 1 }],
     ['if it is too many changes behind', { index: -250 }],
+    ['if its etcd member is failing, although it reads the state from the others', { isMemberFailing: true }],
   ])('%s', async (_, report) => {
     answer('b', report);
     await start();
@@ -116,6 +123,12 @@ describe('a server is not healthy', () => {
     await clock.advance(2_000);
     expect(await unhealthy()).toEqual([]);
     expect((await watch.latest()).servers[1]?.stableSinceMs).toBe((stable ?? 0) + 6_000);
+  });
+
+  test('if it leads while its own etcd member is failing', async () => {
+    await start({ trouble: { code: 'ETCD_MEMBER_FAILING', message: 'etcd is failing', isWritable: false } });
+    expect(await unhealthy()).toEqual(['a']);
+    expect(await watch.latest()).toMatchObject({ isHealthy: false, failureTolerance: 0 });
   });
 
   test('if the gossip pool considers it failed, without being asked', async () => {

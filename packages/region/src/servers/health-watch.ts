@@ -1,11 +1,17 @@
 import type { Clock, Logger, Metrics, MetricSource, Phase, Startable } from '@steppe/runtime';
 import { abortable, Duty, untilBeatMs } from '@steppe/runtime/internal';
-import type { Leadership, StateStore } from '@steppe/state';
+import type { Leadership, StateEngine, StateStore } from '@steppe/state';
 import { regionError } from '../errors.js';
 import { REGION_METRICS } from '../metrics.js';
 import { autopilotSettings } from './autopilot-settings.js';
 import type { RegionServer, ServerReport } from './region-server.js';
-import { isHealthyServer, regionHealth, type RegionHealth, type ServerHealth } from './server-health.js';
+import {
+  hasFailingMember,
+  isHealthyServer,
+  regionHealth,
+  type RegionHealth,
+  type ServerHealth,
+} from './server-health.js';
 
 export interface HealthWatchOptions {
   /** See {@link regionHealth}. */
@@ -14,6 +20,7 @@ export interface HealthWatchOptions {
 
 export interface HealthWatchDeps {
   readonly state: StateStore;
+  readonly engine: Pick<StateEngine, 'trouble'>;
   readonly leadership: Leadership;
   /** Lists the servers of the region, those that are down included. */
   readonly servers: () => Promise<readonly RegionServer[]>;
@@ -105,8 +112,9 @@ export class HealthWatch implements Startable, MetricSource {
   }
 
   async #poll(signal: AbortSignal): Promise<RegionHealth> {
-    const { state, leadership, servers } = this.#deps;
-    const leader: ServerReport = { index: state.index, term: leadership.term, ageMs: 0 };
+    const { state, engine, leadership, servers } = this.#deps;
+    const isMemberFailing = hasFailingMember(engine);
+    const leader: ServerReport = { index: state.index, term: leadership.term, ageMs: 0, isMemberFailing };
     const assessed = await Promise.all((await servers()).map((server) => this.#assess(server, leader, signal)));
     if (!signal.aborted) {
       this.#records = new Map(assessed.map(({ record, health }) => [health.id, record]));

@@ -23,6 +23,8 @@ export interface ServerReport {
   readonly term: number;
   /** Upper bound on the staleness of its state. */
   readonly ageMs: number;
+  /** Whether its own etcd member is failing; missing in reports of earlier versions. */
+  readonly isMemberFailing?: boolean;
   /** Its wall clock, Unix milliseconds; missing in reports of earlier versions. */
   readonly nowMs?: number;
   /** The names of its extensions; missing in reports of earlier versions. */

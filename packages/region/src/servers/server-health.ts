@@ -1,4 +1,5 @@
 import type { AutopilotConfiguration } from '@steppe/domain/internal';
+import type { StateEngine } from '@steppe/state';
 import type { RegionServer, ServerReport } from './region-server.js';
 
 export interface ServerHealth extends RegionServer {
@@ -26,7 +27,12 @@ interface HealthInputs {
   readonly settings: AutopilotConfiguration;
 }
 
+/** Such a server uses the other members, so it can have the current state and even lead, but the quorum lacks its vote. */
+export const hasFailingMember = ({ trouble }: Pick<StateEngine, 'trouble'>): boolean =>
+  trouble?.code === 'ETCD_MEMBER_FAILING';
+
 export function isHealthyServer({ server, response, leader, settings }: HealthInputs): boolean {
+  if (response?.isMemberFailing === true) return false;
   if (server.isLeader) return true;
   if (server.status !== 'alive' || response === undefined) return false;
   return (

@@ -9,7 +9,7 @@ import { ClusterView } from '@steppe/region-api/di';
 import { LocalClusterView, ServerChanges } from '@steppe/region-api/internal';
 import { RpcClient, RpcContribution } from '@steppe/rpc/di';
 import { Clock, many, MetricSource, namedLogger, provide, Startable } from '@steppe/runtime/di';
-import { Leadership, ServerState, StateStore } from '@steppe/state/di';
+import { Leadership, ServerState, StateEngine, StateStore } from '@steppe/state/di';
 import { ContainerModule } from 'inversify';
 import { LeaderContact } from '../cluster/leader-contact.js';
 import { RegionServers } from '../cluster/region-servers.js';
@@ -48,6 +48,7 @@ export const clusterModule = new ContainerModule(({ bind }) => {
     bind(ServerReports),
     {
       state: StateStore,
+      engine: StateEngine,
       leadership: Leadership,
       ownClock: AgentClock,
       contact: LeaderContact,
@@ -110,17 +111,19 @@ export const clusterModule = new ContainerModule(({ bind }) => {
       extensions: ExtensionComparison,
       servers: RegionServers,
       state: StateStore,
+      engine: StateEngine,
       leadership: Leadership,
       storage: ServerState,
       rpc: RpcClient,
       clock: Clock,
       logger: namedLogger('nomad.autopilot'),
     },
-    ({ clocks, extensions, servers, state, leadership, storage: { peers }, rpc, clock, logger }) =>
+    ({ clocks, extensions, servers, state, engine, leadership, storage: { peers }, rpc, clock, logger }) =>
       new HealthWatch(
         { needsMajority: peers !== undefined },
         {
           state,
+          engine,
           leadership,
           servers: () => servers.listAll(),
           ask: (address, options) =>

@@ -1,9 +1,9 @@
 import type { AgentClock } from '@steppe/agent-core/internal';
-import type { ServerReport } from '@steppe/region/internal';
+import { hasFailingMember, type ServerReport } from '@steppe/region/internal';
 import { defineRpcMethod, rpcEndpoint, type RpcClient, type RpcContribution, type RpcEndpoint } from '@steppe/rpc';
 import type { Clock } from '@steppe/runtime';
 import type { ClockOffset } from '@steppe/runtime/internal';
-import type { Leadership, StateStore } from '@steppe/state';
+import type { Leadership, StateEngine, StateStore } from '@steppe/state';
 import type { LeaderContact } from '../cluster/leader-contact.js';
 
 /**
@@ -19,6 +19,7 @@ const RESPONSE_TIMEOUT_MS = 2_000;
 
 export interface ServerReportsDeps {
   readonly state: StateStore;
+  readonly engine: Pick<StateEngine, 'trouble'>;
   readonly leadership: Leadership;
   readonly ownClock: Pick<AgentClock, 'update'>;
   readonly contact: Pick<LeaderContact, 'didHear'>;
@@ -30,7 +31,7 @@ export interface ServerReportsDeps {
 export class ServerReports implements RpcContribution {
   readonly endpoints: readonly RpcEndpoint[];
 
-  constructor({ state, leadership, ownClock, contact, extensions = [], clock }: ServerReportsDeps) {
+  constructor({ state, engine, leadership, ownClock, contact, extensions = [], clock }: ServerReportsDeps) {
     const report = async (offset: ClockOffset | null): Promise<ServerReport> => {
       contact.didHear();
       ownClock.update(isOffset(offset) ? offset : undefined);
@@ -40,7 +41,8 @@ export class ServerReports implements RpcContribution {
         () => clock.monotonic() - begunAt,
         () => state.ageMs,
       );
-      return { index: state.index, term: leadership.term, ageMs, nowMs: clock.now(), extensions };
+      const isMemberFailing = hasFailingMember(engine);
+      return { index: state.index, term: leadership.term, ageMs, isMemberFailing, nowMs: clock.now(), extensions };
     };
     this.endpoints = [rpcEndpoint(StatusServerReport, report)];
   }

@@ -41,7 +41,7 @@ const HEALTH_REMEDIES = {
   untrusted:
     'If it has missed a change of the CA, get a token with `steppe join-token create -role=server`, and run `steppe join ADDRESS TOKEN` on its machine. If it was configured by hand, replace its certificate and tls.ca_file.',
   lagging:
-    'Unless it has just started, check its load and disk, and that ports 4647 and 4649 are open between the servers. `steppe operator autopilot health` shows how far it lags.',
+    'Unless it has just started, check its load, disk and etcd member, and that ports 4647 and 4649 are open between the servers. `steppe operator autopilot health` shows how far it lags.',
 };
 
 /** The etcd member of a stopped server keeps voting for a while, so the region may still have a leader. */
