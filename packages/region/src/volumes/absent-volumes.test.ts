@@ -134,5 +134,5 @@ test('the volume of another namespace stays hidden', async () => {
   await addHolder('n1', { namespace: 'other' });
   await change('n1', { status: 'down' });
   await run();
-  expect(health()).toMatchObject({ status: 'blocked', reason: expect.stringContaining('does not exist') });
+  expect(health()).toMatchObject({ status: 'blocked', reason: expect.stringContaining('is not available on 1 node') });
 });
