@@ -20,6 +20,15 @@ test.each<[string, object, string?]>([
   ['raw_exec', { Config: { args: ['-c', 'connect $DATABASE_URL'] } }, 'env.allowlist'],
   ['raw_exec', { Config: { args: ['-c', 'OWN=$RANDOM; echo ${OWN} $1 $NOMAD_DC'] } }],
   ['raw_exec', { Config: { args: ['-c', 'set -e\nA=1\n\tB=2\necho $A $B'] } }],
+  [
+    'raw_exec',
+    {
+      Config: { args: ['local/run.sh'] },
+      Templates: [{ DestPath: 'local/run.sh', EmbeddedTmpl: 'connect $API_BASE' }],
+    },
+    'env.allowlist',
+  ],
+  ['raw_exec', { Config: { args: ['serve'] }, Templates: [{ DestPath: 'local/prices.txt', EmbeddedTmpl: '10 $US' }] }],
   ['docker', { Config: { args: ['-c', 'connect $PGDATA'] } }],
   ['exec', { Config: { args: ['${HOME}', '${A}', '${NOMAD_DC}'] }, Env: { A: '' } }],
   ['exec', download('git::git@example.com:shop.git'), 'credential_hosts'],

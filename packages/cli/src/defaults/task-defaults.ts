@@ -1,6 +1,7 @@
 import { DEFAULT_ALLOWED, offersUnconfinedTasks, unresolvedInConfig } from '@steppe/agent-core/internal';
 import type { AgentConfig } from '@steppe/config';
 import type { Job, Task } from '@steppe/domain';
+import { basename } from 'node:path/posix';
 import { INHERITANCE } from './agent-defaults.js';
 import type { SafeDefault } from './safe-default.js';
 
@@ -78,13 +79,16 @@ const needsLogin = ({ source, options }: Task['artifacts'][number]): boolean =>
 
 const SET_BY_SHELLS = /^(?:BASH\w*|E?UID|HOSTNAME|IFS|LINENO|(?:OLD)?PWD|PPID|RANDOM|SECONDS)$/;
 
-/** Whether the driver's settings, or a script in them, refer to an upper-case variable that can only come from the agent's environment. */
+/** Whether the driver's settings, or a script that they contain or name, refer to an upper-case variable that can only come from the agent's environment. */
 function inheritsVariable({ driver, config, env, templates }: Task): boolean {
   const isAgentVariable = (name: string): boolean =>
     /^(?!NOMAD_|VAULT_)[A-Z][A-Z\d_]*$/.test(name) && !(name in env) && !DEFAULT_ALLOWED.has(name);
   const reference = unresolvedInConfig(config, (name) => (isAgentVariable(name) ? undefined : ''));
+  const settings = JSON.stringify(config);
+  const rendered = templates.filter(({ destination }) => settings.includes(basename(destination)));
   // Containers have never inherited variables.
-  const script = driver === 'docker' || driver === 'podman' ? '' : JSON.stringify(config);
+  const script =
+    driver === 'docker' || driver === 'podman' ? '' : settings + JSON.stringify(rendered.map(({ data }) => data));
   // In JSON, the escape of a line break or a tab would become a part of the next name.
   const spaced = script.replaceAll('\\n', ' ').replaceAll('\\t', ' ');
   const assigned = new Set(spaced.match(/\b\w+(?==)/g));
