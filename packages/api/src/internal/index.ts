@@ -20,7 +20,7 @@ export { decodeText } from '#decode-text';
 export { readDrainWarnings } from './drain-warnings.js';
 export { ifUnchanged } from './if-unchanged.js';
 export { isRefusal, statusOf } from './is-refusal.js';
-export { unlessDenied, unlessMissing } from './optional-replies.js';
+export { unlessDenied, unlessMissing, unlessNodeAway } from './optional-replies.js';
 export { readPurgeWarning } from './purge-warning.js';
 export { describeRelease, revertTarget } from './release-text.js';
 export { awaitHealthy, findActiveDeployment, reasonNotToRestart, restartUntilHealthy } from './restart-rules.js';

@@ -2,6 +2,7 @@
 import type { ApiClient } from '../api-client.js';
 import type { Allocation, AllocationListStub, CheckResult, Deployment, TaskState } from '../generated/paths.js';
 import { pause } from '../pause.js';
+import { unlessNodeAway } from './optional-replies.js';
 
 type Client = Pick<ApiClient, 'get'>;
 
@@ -62,7 +63,8 @@ export async function restartUntilHealthy(
   const hasChecks = HealthCheck !== 'task_states' && services.some(({ Checks }) => (Checks ?? []).length > 0);
   const readChecks = async (): Promise<readonly CheckResult[]> =>
     hasChecks ? Object.values((await client.get('/v1/client/allocation/{id}/checks', key, { signal })) ?? {}) : [];
-  const checkCount = (await readChecks()).length;
+  // A restart does not begin on a node that is away. For a wait alone, such a node must later show at least one check.
+  const checkCount = (await (restart === undefined ? unlessNodeAway(readChecks()) : readChecks()))?.length ?? 1;
   const restarted = Object.entries(before.TaskStates ?? {}).filter(
     ([name, { State }]) => State === 'running' && (tasks.length === 0 || tasks.includes(name)),
   );
@@ -78,7 +80,7 @@ export async function restartUntilHealthy(
     const startTimes = restarted.map(([name, earlier]) => newStartMs(restart && earlier, now.TaskStates?.[name]));
     const problem = startTimes.some(Number.isNaN)
       ? 'its tasks are not running'
-      : checkProblem(await readChecks(), checkCount, Math.max(0, ...startTimes));
+      : checkProblem(await unlessNodeAway(readChecks()), checkCount, Math.max(0, ...startTimes));
     const [starts, nowMs] = [startTimes.join(), performance.now()];
     if (problem !== undefined) healthy = undefined;
     else if (healthy?.starts !== starts) healthy = { starts, sinceMs: nowMs };
@@ -100,7 +102,12 @@ const newStartMs = (before: TaskState | undefined, now: TaskState | undefined): 
     ? Number.NaN
     : Date.parse(now.StartedAt ?? '');
 
-function checkProblem(checks: readonly CheckResult[], expected: number, startMs: number): string | undefined {
+function checkProblem(
+  checks: readonly CheckResult[] | undefined,
+  expected: number,
+  startMs: number,
+): string | undefined {
+  if (checks === undefined) return 'its node does not answer';
   // The checks of a task's services disappear while it restarts.
   if (checks.length < expected) return 'its checks are not running';
   // The checks of a group keep their results through a restart, so an earlier success proves nothing.

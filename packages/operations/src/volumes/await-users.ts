@@ -1,5 +1,5 @@
 import type { Allocation } from '@steppe/api';
-import { awaitHealthy, unlessMissing } from '@steppe/api/internal';
+import { awaitHealthy, unlessMissing, unlessNodeAway } from '@steppe/api/internal';
 import { describeVolume, readVolumeStatus, revertDump, type Session, type VolumeAddress } from '@steppe/apps/internal';
 import { LOAD_TASK } from '@steppe/domain/internal';
 import { sleep, SystemClock } from '@steppe/runtime';
@@ -23,7 +23,7 @@ export async function awaitUser(
   const clock = new SystemClock();
   const seen = new Set<string>();
   for (let deadline = clock.monotonic() + PLACEMENT_MS; clock.monotonic() < deadline; ) {
-    const users = (await readVolumeStatus(session, volume)).Allocations ?? [];
+    const users = (await unlessNodeAway(readVolumeStatus(session, volume)))?.Allocations ?? [];
     for (const id of users) seen.add(id);
     if (users.length > 0) deadline = clock.monotonic() + PLACEMENT_MS;
     for (const id of seen) {
