@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { JOB_WIRE } from '@steppe/domain';
-import { concernsJob, TASK_DEFAULTS } from './task-defaults.js';
+import { concernsJob, describeFailingJobs, TASK_DEFAULTS } from './task-defaults.js';
 
 const download = (GetterSource: string, GetterOptions = {}) => ({ Artifacts: [{ GetterSource, GetterOptions }] });
 
@@ -41,4 +41,18 @@ test.each<[string, object, string?]>([
   expect(TASK_DEFAULTS.filter((each) => concernsJob(each, job)).map((each) => each.setting)).toEqual(
     settings.map((setting) => expect.stringContaining(setting ?? '')),
   );
+});
+
+test('the variables that tasks would lose are named, but stay out of the suggested line', () => {
+  const jobOf = (ID: string, args: string[]) =>
+    JOB_WIRE.decode(
+      { ID, Namespace: 'team', TaskGroups: [{ Tasks: [{ Driver: 'raw_exec', Config: { args } }] }] },
+      'Job',
+    );
+  const jobs = [jobOf('a', ['${DB_HOST}']), jobOf('b', ['-c', 'echo $API_BASE $HOME']), jobOf('c', [])];
+  expect(TASK_DEFAULTS.flatMap((each) => describeFailingJobs(each, jobs) ?? [])).toEqual([
+    expect.stringMatching(
+      /^Tasks of team\/a, team\/b can fail at their next start\. They read API_BASE, DB_HOST\. .*CERTS,NAME" \} \}$/,
+    ),
+  ]);
 });

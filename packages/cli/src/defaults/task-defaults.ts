@@ -3,7 +3,7 @@ import type { AgentConfig } from '@steppe/config';
 import type { Job, Task } from '@steppe/domain';
 import { basename } from 'node:path/posix';
 import { INHERITANCE } from './agent-defaults.js';
-import type { SafeDefault } from './safe-default.js';
+import { describeDefault, type SafeDefault } from './safe-default.js';
 
 /** A default of nodes that can make tasks fail at their next start. */
 export interface TaskDefault extends SafeDefault {
@@ -12,6 +12,8 @@ export interface TaskDefault extends SafeDefault {
    * configuration. The drivers decide what is really refused.
    */
   readonly concerns: (task: Task) => boolean;
+  /** What the concerned tasks rely on, as sentences without the last full stop. */
+  readonly describeTasks?: (tasks: readonly Task[]) => string;
   /** The node attribute, and the values of it, that show that a node of 0.6.0 does not enforce the rule. */
   readonly unenforcedIf: readonly [attribute: string, values: RegExp];
 }
@@ -77,10 +79,12 @@ const needsLogin = ({ source, options }: Task['artifacts'][number]): boolean =>
   /^(?:git::)?(?:ssh:|\w+@)|^s3:/.test(source) &&
   !['sshkey', 'aws_access_key_id'].some((key) => key in options || source.includes(`${key}=`));
 
+const MAX_NAMES = 20;
 const SET_BY_SHELLS = /^(?:BASH\w*|E?UID|HOSTNAME|IFS|LINENO|(?:OLD)?PWD|PPID|RANDOM|SECONDS)$/;
 
-/** Whether the driver's settings, or a script that they contain or name, refer to an upper-case variable that can only come from the agent's environment. */
-function inheritsVariable({ driver, config, env, templates }: Task): boolean {
+/** The upper-case variables in the driver's settings, or in a script that they contain or name, that can only come from the agent's environment. */
+function inheritedVariables({ driver, config, env, templates }: Task): readonly string[] {
+  if (templates.some((each) => each.env)) return [];
   const isAgentVariable = (name: string): boolean =>
     /^(?!NOMAD_|VAULT_)[A-Z][A-Z\d_]*$/.test(name) && !(name in env) && !DEFAULT_ALLOWED.has(name);
   const reference = unresolvedInConfig(config, (name) => (isAgentVariable(name) ? undefined : ''));
@@ -92,15 +96,27 @@ function inheritsVariable({ driver, config, env, templates }: Task): boolean {
   // In JSON, the escape of a line break or a tab would become a part of the next name.
   const spaced = script.replaceAll('\\n', ' ').replaceAll('\\t', ' ');
   const assigned = new Set(spaced.match(/\b\w+(?==)/g));
-  const isInScript = [...script.matchAll(/\$\{?(\w+)/g)].some(
-    ([, name = '']) => isAgentVariable(name) && !SET_BY_SHELLS.test(name) && !assigned.has(name),
-  );
-  return (reference !== undefined || isInScript) && !templates.some((each) => each.env);
+  const inScript = [...script.matchAll(/\$\{?(\w+)/g)]
+    .map(([, name = '']) => name)
+    .filter((name) => isAgentVariable(name) && !SET_BY_SHELLS.test(name) && !assigned.has(name));
+  return [...(reference?.match(/\b\w+/g)?.slice(0, 1) ?? []), ...inScript];
+}
+
+/** The names are not put into the line, because a job could otherwise ask for one of the agent's secrets. */
+function describeInherited(tasks: readonly Task[]): string {
+  const names = [...new Set(tasks.flatMap(inheritedVariables))].toSorted();
+  const shown = names.slice(0, MAX_NAMES).join(', ') + (names.length > MAX_NAMES ? ' and more' : '');
+  return `They read ${shown}. In the following line, replace NAME with those that every task may have`;
 }
 
 export const TASK_DEFAULTS: readonly TaskDefault[] = [
   { ...SANDBOX, matters: (config) => isClient(config) && !offersUnconfinedTasks(config) },
-  { ...INHERITANCE, concerns: inheritsVariable, unenforcedIf: ['nomad.env_allowlist', /false/] },
+  {
+    ...INHERITANCE,
+    concerns: (task) => inheritedVariables(task).length > 0,
+    describeTasks: describeInherited,
+    unenforcedIf: ['nomad.env_allowlist', /false/],
+  },
   ...['docker', 'podman'].flatMap(containerDefaults),
   {
     rule: "Downloads get none of the agent's SSH keys, AWS keys, git credentials and default login of .netrc",
@@ -122,3 +138,14 @@ export const TASK_DEFAULTS: readonly TaskDefault[] = [
 
 export const concernsJob = ({ concerns }: TaskDefault, { taskGroups }: Job): boolean =>
   taskGroups.some(({ tasks }) => tasks.some(concerns));
+
+/** Says which of these jobs may fail under a rule, and why. `undefined` if it concerns none. */
+export function describeFailingJobs(rule: TaskDefault, jobs: readonly Job[]): string | undefined {
+  const concerned = jobs.filter((job) => concernsJob(rule, job));
+  if (concerned.length === 0) return undefined;
+  const names = [...new Set(concerned.map(({ namespace, id }) => `${namespace}/${id}`))].toSorted();
+  const tasks = concerned.flatMap(({ taskGroups }) => taskGroups.flatMap((group) => group.tasks.filter(rule.concerns)));
+  const when = tasks.some(({ driver }) => driver === 'node') ? ', which for a thread is the upgrade itself' : '';
+  const why = rule.describeTasks === undefined ? '' : `${rule.describeTasks(tasks)}. `;
+  return `Tasks of ${names.join(', ')} can fail at their next start${when}. ${why}${describeDefault(rule)}`;
+}

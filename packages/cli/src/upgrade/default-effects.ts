@@ -8,7 +8,7 @@ import { readFileSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { AGENT_DEFAULTS } from '../defaults/agent-defaults.js';
 import { describeDefault, appliesByDefault } from '../defaults/safe-default.js';
-import { concernsJob, TASK_DEFAULTS } from '../defaults/task-defaults.js';
+import { describeFailingJobs, TASK_DEFAULTS } from '../defaults/task-defaults.js';
 import { listRecords } from '../operator/client-state.js';
 
 export interface DefaultEffects {
@@ -46,9 +46,8 @@ function findFailingTasks(loaded: LoadedConfig, launched: readonly Job[]): reado
   try {
     const jobs = implicit.length === 0 ? [] : [...readRunningJobs(loaded.config), ...launched];
     return implicit.flatMap((each) => {
-      const names = new Set(jobs.filter((job) => concernsJob(each, job)).map((job) => `${job.namespace}/${job.id}`));
-      if (names.size === 0) return [];
-      return `Tasks of ${[...names].toSorted().join(', ')} can fail at their next start, which for a thread is the upgrade itself. ${describeDefault(each)}. ${CHOICE}`;
+      const failing = describeFailingJobs(each, jobs);
+      return failing === undefined ? [] : `${failing}. ${CHOICE}`;
     });
   } catch (error) {
     return [`Its tasks cannot be checked: ${errorMessage(error)}`];
