@@ -297,6 +297,15 @@ export class Shop {
       const text = this.node.logs[query['type'] as 'stdout' | 'stderr'].slice(Number(query['offset'] ?? 0));
       return send(response, { body: text && { Data: btoa(text) } });
     }
+    if (path.startsWith('/v1/client/allocation/') && path.endsWith('/checks') && this.node.rollout === 'healthy') {
+      const check = {
+        Check: 'ready',
+        Mode: 'healthiness',
+        Status: 'success',
+        Timestamp: Math.ceil(Date.now() / 1_000),
+      };
+      return send(response, { body: { check } });
+    }
     const before = this.server.state.snapshot();
     response.once('finish', () => {
       if (method === 'GET' || response.statusCode >= 300) return;
