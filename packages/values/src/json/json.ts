@@ -149,6 +149,8 @@ interface Member {
 const SHAPES = new Map<string, { readonly keys: readonly string[]; readonly members: readonly Member[] }[]>();
 /** These bound the memory, because users choose the keys of maps. */
 const MAX_SHAPES = { firstKeys: 256, each: 4, textLength: 2_048 };
+/** A key of this length is an ID. Objects with such keys seldom recur, and would push out the shapes that do. */
+const ID_LENGTH = 32;
 
 /** @returns the members in the byte order of their keys */
 function membersOf(keys: readonly string[]): readonly Member[] {
@@ -160,6 +162,7 @@ function membersOf(keys: readonly string[]): readonly Member[] {
   const members = keys
     .map((key, at) => ({ key, at, first: `{${quote(key)}:`, next: `,${quote(key)}:` }))
     .sort((a, b) => (a.key < b.key ? -1 : 1));
+  if (firstKey.length >= ID_LENGTH) return members;
   if (members.reduce((sum, { next }) => sum + next.length, 0) > MAX_SHAPES.textLength) return members;
   // oxlint-disable-next-line steppe/cache -- every program that encodes JSON would have to load the cache's library
   if (SHAPES.size >= MAX_SHAPES.firstKeys) SHAPES.clear();
