@@ -38,3 +38,14 @@ test('keeps at most 10,000 samples', () => {
   for (let group = 0; group < 10_100; group += 1) create(sampler, group, true);
   expect(sampler.samples).toHaveLength(10_000);
 });
+
+test('keeps a stack only while a sample has it', () => {
+  const sampler = new ResourceSampler();
+  const stacks: unknown[] = [];
+  for (const isOpen of [false, true, true]) {
+    create(sampler, 1, isOpen);
+    stacks.push(sampler.samples.at(-1)?.calls);
+    for (let i = 0; i < 10; i += 1) create(sampler, 2, false);
+  }
+  expect([stacks[0] === stacks[1], stacks[1] === stacks[2]]).toEqual([false, true]);
+});

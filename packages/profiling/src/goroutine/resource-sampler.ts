@@ -33,8 +33,6 @@ const FULL_SAMPLES = 128;
 const MAX_STRIDE = 1_021;
 const HALF_LIFE_MS = 300_000;
 const MAX_SAMPLES = 10_000;
-/** The samples of this many recent stacks share their frames. */
-const MAX_SHARED_STACKS = 200;
 /** The older samples that each new one checks, in order to drop those of closed resources. */
 const CHECKS_PER_SAMPLE = 4;
 
@@ -45,16 +43,23 @@ interface Group {
   sampledAtMs: number;
 }
 
+/** The samples with the same stack share its frames, which are dropped with the last of them. */
+interface SharedStack {
+  readonly key: string;
+  readonly calls: readonly StackCall[];
+  samples: number;
+}
+
 /** The stacks that have created a sample of the open timers and sockets. */
 export class ResourceSampler {
   readonly #groups = new Map<number, Group>();
-  readonly #samples = new Set<ResourceSample>();
-  readonly #stacks = new Map<string, readonly StackCall[]>();
-  #cursor = this.#samples.values();
+  readonly #samples = new Map<ResourceSample, SharedStack>();
+  readonly #stacks = new Map<string, SharedStack>();
+  #cursor = this.#samples.entries();
 
   /** Oldest first. Some belong to resources that have been closed. */
   get samples(): readonly ResourceSample[] {
-    return [...this.#samples];
+    return [...this.#samples.keys()];
   }
 
   /**
@@ -77,26 +82,30 @@ export class ResourceSampler {
     this.#dropClosed();
     if (this.#samples.size >= MAX_SAMPLES) return;
     // The calls are read at once, because a raw stack retains the receiver of each.
-    const calls = this.#share(new CallStack(kind.frames, below).calls);
-    this.#samples.add({ kind, resource: new WeakRef(resource as never), calls, weight });
+    const stack = this.#share(new CallStack(kind.frames, below).calls);
+    this.#samples.set({ kind, resource: new WeakRef(resource as never), calls: stack.calls, weight }, stack);
   }
 
-  #share(calls: readonly StackCall[]): readonly StackCall[] {
+  #share(calls: readonly StackCall[]): SharedStack {
     const key = calls.map(({ url, lineNumber, columnNumber }) => `${url}:${lineNumber}:${columnNumber}`).join();
-    const known = this.#stacks.get(key);
-    if (known !== undefined) return known;
-    // oxlint-disable-next-line steppe/cache -- every program that imports this package would have to load the cache's library
-    if (this.#stacks.size >= MAX_SHARED_STACKS) this.#stacks.clear();
-    this.#stacks.set(key, calls);
-    return calls;
+    const stack = this.#stacks.get(key) ?? { key, calls, samples: 0 };
+    stack.samples += 1;
+    this.#stacks.set(key, stack);
+    return stack;
   }
 
   #dropClosed(): void {
     for (let left = CHECKS_PER_SAMPLE; left > 0; left -= 1) {
-      const { done, value: sample } = this.#cursor.next();
-      if (done === true) this.#cursor = this.#samples.values();
-      else if (isOver(sample)) this.#samples.delete(sample);
+      const { done, value } = this.#cursor.next();
+      if (done === true) this.#cursor = this.#samples.entries();
+      else if (isOver(value[0])) this.#drop(...value);
     }
+  }
+
+  #drop(sample: ResourceSample, stack: SharedStack): void {
+    this.#samples.delete(sample);
+    stack.samples -= 1;
+    if (stack.samples === 0) this.#stacks.delete(stack.key);
   }
 }
 
