@@ -142,6 +142,8 @@ const configuration = (directory: string, busybox: string): string => `
     chroot_env { "${busybox}" = "/bin/sh" }
     options = {
       "driver.allowlist" = "raw_exec,exec"
+      # Nomad's tasks inherit the agent's variables, and Steppe's only if they are allowed.
+      "env.allowlist" = "*"
       "fingerprint.denylist" = "consul,vault,env_aws,env_azure,env_digitalocean,env_gce"
     }
   }
