@@ -39,7 +39,7 @@ describe('namespaces', () => {
   });
 
   test.each([
-    ['/v1/namespace', { Name: 'a b' }, 'invalid name "a b": a name has 1 to 128 letters, digits and dashes'],
+    ['/v1/namespace', { Name: 'a b' }, 'invalid name "a b". A name has 1 to 128 letters, digits and dashes'],
     ['/v1/namespace', { Name: 'x', Description: 'd'.repeat(257) }, 'description longer than 256'],
     ['/v1/namespace/x', { Name: 'y' }, 'Namespace name does not match request path'],
     ['/v1/namespace', { Name: 'x', Quota: 'big' }, 'Namespace.Quota: quotas are not supported'],

@@ -26,7 +26,8 @@ export const hashNamespace = (namespace: Namespace): string =>
 /** @throws NAMESPACE_REFUSED */
 export function checkNamespace({ name, description, limits }: Namespace): void {
   if (!NAMESPACE_NAME.test(name) && name !== BACKUPS_NAMESPACE)
-    throw refused(`invalid name ${goQuote(name)}: a name has 1 to 128 letters, digits and dashes`);
+    // The tests of the Go client expect the text up to the full stop.
+    throw refused(`invalid name ${goQuote(name)}. A name has 1 to 128 letters, digits and dashes`);
   if (description.length > MAX_DESCRIPTION) throw refused(`description longer than ${MAX_DESCRIPTION}`);
   const problem = limits && limitsProblem(limits);
   if (problem !== undefined) throw refused(problem);
