@@ -1,6 +1,7 @@
 // @needs registry
 import { expect, test } from '@jest/globals';
 import { createTempDirectory } from '@steppe/testing';
+import { randomBytes } from 'node:crypto';
 import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -32,7 +33,9 @@ describeWith(GO, 'needs STEPPE_TEST_CLIENTS=1 and Go')("the official Go client's
     'fail only where Steppe lacks a feature',
     async () => {
       // The tests start agents of their own, with the `nomad` that they find on the path.
-      const program = `#!/bin/sh\nexec '${process.execPath}' '${steppePath}' "$@"\n`;
+      // Servers accept each other only with the same key, which the test of regions relies on.
+      const addKey = `[ "$1" != agent ] || set -- "$@" -encrypt=${randomBytes(32).toString('base64')}`;
+      const program = `#!/bin/sh\n${addKey}\nexec '${process.execPath}' '${steppePath}' "$@"\n`;
       writeFileSync(join(directory, 'nomad'), program, { mode: 0o755 });
       const env = {
         ...process.env,
