@@ -20,7 +20,6 @@ export type { BlockingReadOptions, ReadOptions, StateRead } from './reads/read-o
 export { readJob } from './scheduling/job-rows.js';
 export { SchedulingService } from './scheduling/scheduling-service.js';
 export { StateBackedSchedulingStore } from './scheduling/state-backed-scheduling-store.js';
-export { NodeVolumes } from './volumes/node-volumes.js';
 export { SchedulerThreads } from './scheduling/threads/scheduler-threads.js';
 export type { SchedulerThreadPort } from './scheduling/threads/thread-messages.js';
 export type { SearchContext } from './search/search-context.js';

@@ -1,8 +1,8 @@
 import type { Allocation, AllocReport, NodeCredentials, NodeRegistration } from '@steppe/domain';
 import type { CsiClaimReply } from '@steppe/domain/csi/internal';
 import { DISCONNECT_STOP_EVENT } from '@steppe/domain/internal';
-import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { CsiAttachments, RestartSlots } from '@steppe/region/internal';
+import { AllocReports, NodeRegistry } from '@steppe/region';
+import { CsiAttachments, NodeVolumes, RestartSlots } from '@steppe/region/internal';
 import type { Timer } from '@steppe/runtime';
 import { ALLOCATIONS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { isSteppeError, Secret } from '@steppe/values';

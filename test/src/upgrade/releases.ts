@@ -7,8 +7,8 @@ import { bundlePath, runProgram, type App } from '../kit/programs.js';
 import { root } from '../workspace/workspace-dirs.js';
 
 /**
- * Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code, and `9ace4ac8` for
- * `0067fc2d`, which adds only fixes.
+ * Commits whose data must still open. `c4a3c6ba` also stands for `13c77fe1`, which has the same code. `9ace4ac8` stands
+ * for `0067fc2d`, and `cd07a2eb` for `b0eafc21`, which add only fixes.
  */
 export const RELEASES = [
   'ae360ac',
@@ -21,7 +21,7 @@ export const RELEASES = [
   'cd07a2eb',
 ] as const;
 export type Release = (typeof RELEASES)[number];
-export const LAST_RELEASE: Release = '0cb9f4b0';
+export const LAST_RELEASE: Release = 'cd07a2eb';
 
 export const isSince = (release: Release, first: Release): boolean =>
   RELEASES.indexOf(release) >= RELEASES.indexOf(first);

@@ -13,7 +13,7 @@ import { buildRelease } from './releases.js';
 
 const HAS_RELEASES = process.env['STEPPE_TEST_UPGRADE'] === '1';
 /** Building a release takes minutes, so by default this build stands in for one, under another version. */
-const [SUPPORTED, buildSupported] = HAS_RELEASES ? ['0.6.0', () => buildRelease('0cb9f4b0')] : ['0.6.1', () => root];
+const [SUPPORTED, buildSupported] = HAS_RELEASES ? ['0.7.0', () => buildRelease('cd07a2eb')] : ['0.6.1', () => root];
 const STEP = 'which is too old: upgrade it to 0.6.0 first';
 
 const ADDRESSES = { s1: '10.0.0.11', s2: '10.0.0.12', s3: '10.0.0.13', c1: '10.0.0.14' };

@@ -4,7 +4,8 @@ import { baseModules, composeAgent, contractsModule, HttpRouteContribution, serv
 import { ApiClient } from '@steppe/api';
 import { devAgentConfig } from '@steppe/config';
 import { gossipModule } from '@steppe/gossip/di';
-import { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { AllocReports, NodeRegistry } from '@steppe/region';
+import { NodeVolumes } from '@steppe/region/internal';
 import { rpcServerModule } from '@steppe/rpc/di';
 import { SystemClock, type Timer } from '@steppe/runtime';
 import { Clock } from '@steppe/runtime/di';

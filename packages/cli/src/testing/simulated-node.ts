@@ -1,8 +1,8 @@
 // A node on which nothing runs. It tells the servers what a test has chosen, as soon as they give it work.
 import type { Allocation, AllocReport, Job, NodeRegistration, StoredVolume } from '@steppe/domain';
 import { isClientTerminal, parseRollback } from '@steppe/domain/internal';
-import type { AllocReports, NodeRegistry, NodeVolumes } from '@steppe/region';
-import { jobOfAllocation } from '@steppe/region/internal';
+import type { AllocReports, NodeRegistry } from '@steppe/region';
+import { jobOfAllocation, type NodeVolumes } from '@steppe/region/internal';
 import type { StateStore } from '@steppe/state';
 import { ALLOCATIONS, DEPLOYMENTS, HOST_VOLUMES, NODES } from '@steppe/state/internal';
 import { Secret } from '@steppe/values';

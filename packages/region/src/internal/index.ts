@@ -74,6 +74,7 @@ export { ensureRegionIdentity, regionIdentity, stampFor } from '../backups/regio
 export { RegionLineage } from '../backups/region-lineage.js';
 export { tombstonesOf } from '../nodes/alloc-tombstones.js';
 export { currentCausesIndex, withCurrentCauses } from '../volumes/absent-volumes.js';
+export { NodeVolumes } from '../volumes/node-volumes.js';
 export { emptyVolumeWarning, nodeSuffix } from '../volumes/volume-locations.js';
 export { authorizeUploadRead } from '../uploads/authorize-node.js';
 export { UploadCollector } from '../uploads/upload-collector.js';

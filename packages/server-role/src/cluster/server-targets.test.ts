@@ -1,7 +1,8 @@
 import { expect, test } from '@jest/globals';
 import type { Member, Node } from '@steppe/domain';
 import { TableErrorMapper } from '@steppe/http';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import type { AllocReports, NodeAllocations, NodeRegistry } from '@steppe/region';
+import type { NodeVolumes } from '@steppe/region/internal';
 import type { ReverseSessions, RpcCallContext, RpcClient, RpcUnaryEndpoint } from '@steppe/rpc';
 import type { Leadership } from '@steppe/state';
 import { RecordingLogger, SeededRandom, SimClock } from '@steppe/testing';

@@ -2,12 +2,13 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { isAuthoritative } from '@steppe/agent-core/internal';
 import { introductionEnforcement } from '@steppe/config/internal';
 import { AgentConfig } from '@steppe/config/di';
-import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes, WorkloadTokens } from '@steppe/region';
+import { AllocReports, NodeAllocations, NodeRegistry, WorkloadTokens } from '@steppe/region';
 import {
   JobTallyCache,
   NodeAdmission,
   NodeIdentities,
   NodeJwts,
+  NodeVolumes,
   RegionLineage,
   RegionMetrics,
   RegionUsage,

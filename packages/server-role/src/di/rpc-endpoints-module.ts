@@ -2,12 +2,13 @@ import { AgentAddresses, AgentIdentity } from '@steppe/agent-core/di';
 import { AgentClock, ClientCertificateCheck, OperationMeter } from '@steppe/agent-core/internal';
 import { AgentConfig } from '@steppe/config/di';
 import { Membership } from '@steppe/gossip/di';
-import { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import { AllocReports, NodeAllocations, NodeRegistry } from '@steppe/region';
 import {
   CsiAttachments,
   DiskHandovers,
   IngressWaits,
   NodeAdmission,
+  NodeVolumes,
   RegionUsage,
   RestartSlots,
   SelfDrains,

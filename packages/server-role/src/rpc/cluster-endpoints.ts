@@ -21,11 +21,12 @@ import {
   type CsiAttachments,
   type IngressWaits,
   type NodeAdmission,
+  type NodeVolumes,
   type RegionUsage,
   type RestartSlots,
   type SelfDrains,
 } from '@steppe/region/internal';
-import type { AllocReports, NodeAllocations, NodeRegistry, NodeVolumes } from '@steppe/region';
+import type { AllocReports, NodeAllocations, NodeRegistry } from '@steppe/region';
 import {
   rpcEndpoint,
   rpcStreamEndpoint,
