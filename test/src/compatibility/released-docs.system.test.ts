@@ -73,8 +73,8 @@ describe.each(readRecords())('the docs of %s', (version, record) => {
   });
 
   test('have extensions with which an agent starts', async () => {
-    // The program of that example is an agent itself, and runs until it is stopped.
-    const files = examples.filter(({ name }) => /^docs\/extending\/src\/(?!your-own-program)/.test(name));
+    // The programs of those examples are agents themselves, and run until they are stopped.
+    const files = examples.filter(({ name }) => /^docs\/extending\/src\/(?!your-own-(?:program|worker))/.test(name));
     expect(await runTool('start-extensions', files.map(compiled))).toContain('/v1/acme/greeting');
   });
 
