@@ -17,6 +17,8 @@ import { jobFiles, populate, READER_TOKEN } from './workload.js';
 
 /** The suite builds the last release, which takes minutes, so it runs only on request. */
 const ETCD = process.env['STEPPE_TEST_UPGRADE'] === '1' ? programOnPath('etcd') : undefined;
+/** The nodes start before ACLs are bootstrapped, so they cannot have introduction tokens. */
+const ADMIT_NODES = 'client_introduction { enforcement = "warn" }';
 const LASTING = new Set(['web', 'everywhere', 'rich']);
 
 /** Each lasting allocation with the pids that its task has printed, read from its node. */
@@ -50,7 +52,7 @@ async function probe(region: RegionOperator, id: string, nodes: number): Promise
 describeWith(ETCD, 'needs STEPPE_TEST_UPGRADE=1 and etcd')('a region of the last release', () => {
   const hosts = [ownLoopbackHost(), ownLoopbackHost(), ownLoopbackHost()];
   // On a busy machine, a restart can outlast the default grace period, after which the node's tasks would be replaced.
-  const server = `bootstrap_expect = 3\nheartbeat_grace = "10m"\nraft_multiplier = 2\nserver_join {\nretry_join = ${JSON.stringify(hosts)}\nretry_interval = "1s"\n}`;
+  const server = `bootstrap_expect = 3\nheartbeat_grace = "10m"\nraft_multiplier = 2\n${ADMIT_NODES}\nserver_join {\nretry_join = ${JSON.stringify(hosts)}\nretry_interval = "1s"\n}`;
   const client = `servers = ${JSON.stringify(hosts.map((host) => `${host}:4647`))}`;
   const servers: readonly AgentPlan[] = hosts.map((host, i) => ({ name: `s${i}`, host, server }));
   const nodes: readonly AgentPlan[] = [0, 1].map((i) => ({ name: `c${i}`, host: ownLoopbackHost(), client }));
